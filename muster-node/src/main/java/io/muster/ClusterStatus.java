@@ -95,11 +95,24 @@ public record ClusterStatus(
 
     /** {@return whether this node reaches no majority of the group's voters, so that its view may be out of date} */
     public boolean inMinority() {
+        return members.stream().anyMatch(Member::voter) && votersBeyondMajority() < 0;
+    }
+
+    /**
+     * Returns how many more voters can fail before the group loses its quorum, as far as this node reaches them.
+     *
+     * @return the reachable voters beyond a majority; 0 also if there is no majority
+     */
+    public int failuresTolerated() {
+        return Math.max(0, votersBeyondMajority());
+    }
+
+    private int votersBeyondMajority() {
         List<Member> voters = members.stream().filter(Member::voter).toList();
         long reached = voters.stream()
                 .filter(voter -> voter.state() != Member.State.UNREACHABLE && voter.state() != Member.State.UNKNOWN)
                 .count();
-        return !voters.isEmpty() && 2 * reached <= voters.size();
+        return (int) reached - (voters.size() / 2 + 1);
     }
 
     /**

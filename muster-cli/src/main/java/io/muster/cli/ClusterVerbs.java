@@ -43,6 +43,7 @@ class ClusterVerbs extends OfflineVerbs {
         NodeInfo node = client().node();
         List<Problem> problems = problems();
         Map<String, @Nullable Object> fields = Json.fields(node);
+        fields.put("failuresTolerated", node.failuresTolerated());
         fields.put("problems", problems);
         output.either(fields, () -> {
             output.done("node " + node.nodeId() + " of cluster " + node.clusterName()
@@ -57,6 +58,7 @@ class ClusterVerbs extends OfflineVerbs {
                     "commit=commitIndex",
                     "applied=appliedIndex",
                     "snapshot=snapshotIndex");
+            output.line("further node failures that the cluster can take: " + node.failuresTolerated());
             ifOffered(() -> client().releaseOperations().status())
                     .forEach(status -> output.line(ReleaseVerbs.summary(status)));
             problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));

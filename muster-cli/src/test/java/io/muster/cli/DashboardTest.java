@@ -99,6 +99,7 @@ class DashboardTest {
 
     private static void overview(Browser browser, TestCluster cluster) throws IOException {
         browser.awaitText(".leader h2", "n2");
+        browser.awaitText("#tolerance", "The cluster can take 1 further node failure.");
         browser.run("window.confirm = () => true");
         browser.click("[data-member=n3] button", "Make leader");
         browser.awaitText(".leader h2", "n3");

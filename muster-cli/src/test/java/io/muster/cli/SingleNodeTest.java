@@ -174,6 +174,7 @@ class SingleNodeTest {
     void statusAndConfigurationShowNoSecret() {
         assertTrue(cluster.muster("status").contains("node n1 of cluster shop is ready"));
         assertEquals("n1", ((Map<?, ?>) cluster.muster(0, "status", "--json").json()).get("nodeId"));
+        assertTrue(cluster.muster("status").contains("further node failures that the cluster can take: 0"));
         String config = cluster.muster("--json", "config", "--all");
         assertFalse(config.contains("0123456789abcdef"), config);
         assertTrue(

@@ -133,7 +133,7 @@ public final class ClusterKeys {
             .component(config -> config.membership().autopilot().deadAfter())
             .computedDefault("never")
             .describe("How long a member may be silent before the leader removes it permanently. Choose more than"
-                    + " any repair takes: a removed node can return only with an empty data directory.");
+                    + " any repair takes: a removed node returns only if it is added again, or empty.");
 
     public static final ConfigKey<Integer> AUTOPILOT_MIN_VOTERS = KEYS.integer("muster.autopilot.min-voters", 1, 99)
             .component(config -> config.membership().autopilot().minVoters())
@@ -217,6 +217,16 @@ public final class ClusterKeys {
                     "muster.members.probe-interval", "0s", "1h")
             .byDefault("2s")
             .describe("Time between measurements of the round-trip time to each member. `0s` turns them off.");
+
+    public static final ConfigKey<Optional<String>> MEMBERS_PERMANENT = KEYS.text("muster.members.permanent")
+            .optional("all members")
+            .describe("Ids of the members that stay in the cluster when they stop, such as `n1,n2,n3`. Every other"
+                    + " node joins when it starts and leaves when it stops.");
+
+    public static final ConfigKey<Duration> MEMBERS_LEAVE_TIMEOUT = KEYS.duration(
+                    "muster.members.leave-timeout", "0s", "24h")
+            .byDefault("5m")
+            .describe("How long a stopping member that is not permanent waits for its placed shards to move away.");
 
     public static final ConfigKey<Boolean> PLACEMENT_ENABLED = KEYS.flag("muster.placement.enabled")
             .byDefault("false")

@@ -266,7 +266,12 @@ public final class ConfigReader {
     }
 
     private boolean joins() {
-        return values.choice(ClusterKeys.BOOTSTRAP_JOIN).equals("true");
+        String id = values.raw(ClusterKeys.NODE_ID);
+        boolean temporary = id != null
+                && !values.choice(ClusterKeys.ROLE).equals("client")
+                && PermanentMembers.parse(values.explicit(ClusterKeys.MEMBERS_PERMANENT))
+                        .excludes(PlainText.of(id));
+        return temporary || values.choice(ClusterKeys.BOOTSTRAP_JOIN).equals("true");
     }
 
     private MusterConfig.Autopilot autopilot() {

@@ -74,7 +74,7 @@ final class ConfigRules {
                     "muster.peers lists this node: if the initial voters list it too, it will vote."
                             + " Remove it from their list");
         }
-        if (config.membership().join() && config.peers().single()) {
+        if (config.membership().join() && config.peers().single() && !PermanentMembers.isTemporary(config)) {
             values.error(
                     1509,
                     ClusterKeys.BOOTSTRAP_JOIN,
@@ -176,6 +176,7 @@ final class ConfigRules {
 
     private void checkPeersTogether(MusterConfig config) {
         MusterConfig.Peers peers = config.peers();
+        PermanentMembers.of(config).check(config, values);
         if (!peers.single()) {
             checkNameCache();
         }

@@ -205,7 +205,15 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     @Override
     public void change(List<MemberChange> changes, Duration timeout) {
+        changes.stream()
+                .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
+                .forEach(change -> TemporaryMembers.checkRemovable(parts, change.id()));
         change(changes, deadline(timeout), false);
+    }
+
+    /** Removes a temporary member that is stopping or silent. */
+    void removeTemporary(String id, Duration timeout) {
+        change(List.of(MemberChange.remove(id)), deadline(timeout), false);
     }
 
     /**
@@ -274,6 +282,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
             throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot replace itself");
         }
         long deadline = deadline(timeout);
+        TemporaryMembers.checkRemovable(parts, old);
         mover.checkRemovable(old);
         boolean needsAdding = parts.groups().values().stream()
                 .anyMatch(localGroup -> !localGroup.driver().placement().placed() && !votes(localGroup, id));

@@ -34,6 +34,7 @@ final class MetricsCollector {
         this.gauges = gauges(transport, context.failureDetector());
         gauges.putAll(network.gauges());
         gauges.put("muster_clients_connected", context.clients()::count);
+        gauges.put("muster_failures_tolerated", () -> failuresTolerated(context.failureDetector()));
         KeyBudget keys = parts.counters().keyBudget();
         keys.cover(() -> parts.groups().values().stream()
                 .map(group -> group.state().keys())
@@ -49,6 +50,19 @@ final class MetricsCollector {
         ClockGuard clock = context.peerAdmission().clockGuard();
         gauges.put("muster_clock_skew_milliseconds", clock::skewMillis);
         gauges.put("muster_clock_limited_total", clock::limitedEntries);
+    }
+
+    /** Returns the smallest {@link io.muster.ClusterStatus#failuresTolerated} of all groups. */
+    private long failuresTolerated(FailureDetector detector) {
+        return parts.groups().values().stream()
+                .map(group -> group.driver().snapshot())
+                .map(seen -> seen.remote() == null
+                        ? seen.status().membership()
+                        : seen.remote().members())
+                .map(members -> members.electorate().voters())
+                .mapToLong(voters -> Math.max(0, detector.reached(voters.keys()) - voters.majority()))
+                .min()
+                .orElse(0);
     }
 
     SortedMap<String, Long> collect() {

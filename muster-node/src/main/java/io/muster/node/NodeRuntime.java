@@ -59,7 +59,8 @@ final class NodeRuntime implements RunningNode {
     private final StoppingPeers stoppingPeers;
     private final Host host;
     private final NodeNetwork network;
-    private final Administration administration;
+    private final Administrator administration;
+    private final TemporaryMembers temporaryMembers;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     NodeRuntime(
@@ -82,6 +83,8 @@ final class NodeRuntime implements RunningNode {
         RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
         this.administration =
                 new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots, adoption);
+        this.temporaryMembers = new TemporaryMembers(parts, requests, host, administration::removeTemporary);
+        temporaryMembers.start();
         this.health = parts.health();
         parts.events().describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
         this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);
@@ -210,6 +213,10 @@ final class NodeRuntime implements RunningNode {
         if (health.failure() == null) {
             // Waits for accepted calls, both local and forwarded.
             await(this::busy, drained);
+            // The removal has a deadline of its own.
+            long began = parts.environment().nanoTime();
+            temporaryMembers.leave();
+            deadline += parts.environment().nanoTime() - began;
         }
         stopThreads(deadline);
         network.close();

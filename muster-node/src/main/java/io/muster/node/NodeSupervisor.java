@@ -167,6 +167,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             // An update reads all groups, so updates are spaced out while many groups change in turn.
             followIn = parts.groups().size() / FOLLOWS_MAX;
         }
+        if (health.isStopping()) {
+            peerAdmission.leave();
+        }
         peerAdmission.tick(now);
         if (parts != null && peerAdmission.identity().takeAnnouncement()) {
             addresses.renewAll();
@@ -317,6 +320,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             peerAdmission.asClient().onIdentified(address, who);
         }
         addresses.identified(address, who);
+        peerAdmission.onAnswer(who);
     }
 
     @Override

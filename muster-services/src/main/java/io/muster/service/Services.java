@@ -442,6 +442,9 @@ public final class Services implements AutoCloseable {
         }
         Host host = known.host();
         Duration grace = config.get(ServiceKeys.SHUTDOWN_GRACE);
+        if (shards != null && !draining.get()) {
+            shards.vacate();
+        }
         if (draining.compareAndSet(false, true)) {
             known.prepareToClose();
             CompletableFuture<?>[] all = shardsAnd(modules.values())

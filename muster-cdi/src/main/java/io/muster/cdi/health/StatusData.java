@@ -23,7 +23,8 @@ final class StatusData {
                 .withData("applied", status.appliedIndex())
                 .withData("lagMillis", status.lagMillis())
                 .withData("members", status.members().size())
-                .withData("reachable", reachable);
+                .withData("reachable", reachable)
+                .withData("failuresTolerated", status.failuresTolerated());
         if (status.warning() != null) {
             response.withData("warning", Redaction.withoutPaths(status.warning()));
         }

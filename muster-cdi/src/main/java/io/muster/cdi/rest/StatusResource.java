@@ -85,6 +85,7 @@ public class StatusResource {
         json.put("leaderId", status.leaderId());
         json.put(
                 "members", status.members().stream().map(StatusResource::fields).toList());
+
         json.put("commitIndex", status.commitIndex());
         json.put("appliedIndex", status.appliedIndex());
         json.put("lastIndex", status.lastIndex());
@@ -95,6 +96,7 @@ public class StatusResource {
         json.put("phase", status.phase());
         json.put("lagMillis", status.lagMillis());
         json.put("quorumContactMillis", status.quorumContactMillis());
+        json.put("failuresTolerated", status.failuresTolerated());
         json.put("reason", status.reason() == null ? null : Redaction.withoutPaths(status.reason()));
         if (status.warning() != null) {
             json.put("warning", Redaction.withoutPaths(status.warning()));

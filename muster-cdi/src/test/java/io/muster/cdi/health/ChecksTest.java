@@ -151,6 +151,7 @@ class ChecksTest {
         assertEquals("MUSTER-0606 made of one node", data(response, "warning"), "it is up all the same");
         assertEquals(4L, data(response, "applied"));
         assertEquals(1L, data(response, "reachable"));
+        assertEquals(0L, data(response, "failuresTolerated"));
         assertEquals(2L, ((Number) data(response, "members")).longValue());
     }
 

@@ -49,7 +49,7 @@ class StatusResourceTest {
                         + "\"state\":\"SELF\",\"lag\":0,\"lastContactMillis\":0,\"labels\":[\"a\",\"b\"]}],"
                         + "\"commitIndex\":9,\"appliedIndex\":8,\"lastIndex\":9,\"snapshotIndex\":0,"
                         + "\"digest\":\"ffffffffffffffff\",\"group\":\"default\","
-                        + "\"phase\":\"RUNNING\",\"lagMillis\":0,\"quorumContactMillis\":0,"
+                        + "\"phase\":\"RUNNING\",\"lagMillis\":0,\"quorumContactMillis\":0,\"failuresTolerated\":0,"
                         + "\"reason\":null}",
                 StatusResource.json(status, Optional.empty()));
 

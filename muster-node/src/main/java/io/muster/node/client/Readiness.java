@@ -2,6 +2,7 @@ package io.muster.node.client;
 
 import io.muster.ClusterStatus.Phase;
 import io.muster.MusterConfig;
+import io.muster.config.PermanentMembers;
 import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.loop.LeaderReport;
@@ -211,13 +212,21 @@ public final class Readiness {
             return Reason.of(rejection);
         }
         if (group.member(context.self()) != null) {
-            return null;
+            String witness = quorum ? null : admission.removalReportedBy();
+            return witness == null ? null : removed("node " + witness + " does not list it");
         }
+        return group.members().isEmpty()
+                ? new Reason("MUSTER-0603", "this node has not been admitted yet" + admission.rejections())
+                : removed("the members are " + MemberInfo.names(group));
+    }
+
+    private Reason removed(String evidence) {
+        MusterConfig.Node node = context.config().node();
+        String remedy = PermanentMembers.isTemporary(context.config())
+                ? "It asks to join again, which needs a quorum of the members"
+                : "To add it again, run: muster members add " + node.id() + " " + node.advertise();
         return new Reason(
-                "MUSTER-0603",
-                group.members().isEmpty()
-                        ? "this node has not been admitted yet" + admission.rejections()
-                        : "this node is no longer a member; the members are " + MemberInfo.names(group));
+                "MUSTER-0603", "this node was removed and is no longer a member; " + evidence + ". " + remedy);
     }
 
     /**

@@ -85,6 +85,11 @@ record LoggedMembership(
                 .allMatch(each -> each.membership().electorate().isOnly(self));
     }
 
+    /** Returns whether every group that was declared at startup has a leader. */
+    boolean allLed() {
+        return staticGroups.get().stream().allMatch(each -> each.leader() != 0);
+    }
+
     boolean leaderless() {
         return groups.get().stream().allMatch(each -> each.leader() == 0);
     }

@@ -2,6 +2,7 @@ package io.muster.node.peer;
 
 import io.muster.MusterConfig;
 import io.muster.config.ClientIds;
+import io.muster.config.PermanentMembers;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
@@ -48,6 +49,9 @@ public final class PeerAdmission implements HandshakePolicy {
     private final ClientAdmission asClient = new ClientAdmission(this);
     private LoggedMembership logs = LoggedMembership.NONE;
     private Supplier<List<String>> addresses = List::of;
+    private final RemovalNotice removal = new RemovalNotice();
+    private final boolean temporary;
+    private boolean leaving;
     private long warnedAt;
     private long startedAt;
 
@@ -59,6 +63,7 @@ public final class PeerAdmission implements HandshakePolicy {
         this.environment = environment;
         this.peerRegistry = new PeerRegistry(config, commands, metadata);
         this.clockGuard = new ClockGuard(config, environment);
+        this.temporary = PermanentMembers.isTemporary(config);
         this.joinRequests = peerRegistry.joinRequests();
         this.identity = new LocalIdentity(config.node().id(), metadata, environment);
     }
@@ -121,12 +126,16 @@ public final class PeerAdmission implements HandshakePolicy {
 
     private HandshakeInfo.Admission requestedAdmission(NodeMetadata own) {
         boolean votes = config.membership().votes();
+        boolean rejoins =
+                temporary && !leaving && (removal.reportedBy() != null || logs.isMissingFromStaticGroup(self));
         if (own.quarantined()) {
-            return logs.knowsAnyGroup()
+            return logs.knowsAnyGroup() && !rejoins
                     ? HandshakeInfo.Admission.AGAIN
                     : votes ? HandshakeInfo.Admission.VOTER_ANEW : HandshakeInfo.Admission.LEARNER_ANEW;
         }
-        if (logs.knowsAllStaticGroups() || config.client()) {
+        // A group that has removed this node while it was down shows no leader. A member's request has no effect.
+        rejoins |= temporary && !logs.allLed();
+        if (leaving || config.client() || (logs.knowsAllStaticGroups() && !rejoins)) {
             return HandshakeInfo.Admission.NOTHING;
         }
         return votes ? HandshakeInfo.Admission.VOTER : HandshakeInfo.Admission.LEARNER;
@@ -140,6 +149,21 @@ public final class PeerAdmission implements HandshakePolicy {
         HandshakeInfo.Admission requestedAdmission = requestedAdmission(metadata.current());
         return requestedAdmission == HandshakeInfo.Admission.VOTER
                 || requestedAdmission == HandshakeInfo.Admission.LEARNER;
+    }
+
+    /** Stops asking to join, because this node is about to leave if it is a temporary member. */
+    public void leave() {
+        leaving = temporary;
+    }
+
+    /** Takes a peer's answer to a probe, which tells whether this node is still a member. */
+    public void onAnswer(Hello theirs) {
+        removal.onAnswer(theirs, logs.membershipVersion(self), environment.nanoTime());
+    }
+
+    /** Returns the id of a peer that has recently reported this node's removal, or null. Thread-safe. */
+    public @Nullable String removalReportedBy() {
+        return removal.reportedBy();
     }
 
     private static List<String> limitToHandshakeSize(List<String> all) {
@@ -257,7 +281,7 @@ public final class PeerAdmission implements HandshakePolicy {
         onUnknownPeer(theirs);
         HandshakeInfo handshake = theirs.info();
         boolean member = logs.member(theirs.key()) != null;
-        // A removed node may rejoin only with an empty directory. A member's data loss is detected when it connects.
+        // A member's data loss is detected when it connects.
         boolean wantsToJoin = handshake.requestedAdmission().joins()
                 && !(member && handshake.requestedAdmission().isQuarantinedWithoutLog());
         if (wantsToJoin && handshake.directoryId() != 0) {
@@ -333,6 +357,7 @@ public final class PeerAdmission implements HandshakePolicy {
      */
     public void tick(long now) {
         identity.tick(now, logs);
+        removal.tick(now);
         peerRegistry.tick(now, logs);
         clockGuard.tick();
     }

@@ -29,4 +29,9 @@ public record NodeInfo(
         services = List.copyOf(services);
         groups = List.copyOf(groups);
     }
+
+    /** {@return how many more nodes can fail before some group loses its quorum, as far as this node reaches them} */
+    public int failuresTolerated() {
+        return groups.stream().mapToInt(ClusterStatus::failuresTolerated).min().orElse(0);
+    }
 }

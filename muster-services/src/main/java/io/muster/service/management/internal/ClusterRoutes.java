@@ -9,7 +9,6 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
-import io.muster.service.management.NodeInfo;
 import io.muster.service.management.NodeLoad;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
@@ -34,6 +33,17 @@ final class ClusterRoutes {
     private final MusterNode node;
     private final Instant started;
     private final AtomicBoolean backingUp = new AtomicBoolean();
+
+    /** The components of the API's record of this name, and a figure that the API derives from them. */
+    public record NodeInfo(
+            String nodeId,
+            String clusterName,
+            Instant started,
+            Optional<String> reason,
+            List<String> services,
+            boolean admin,
+            List<ClusterStatus> groups,
+            int failuresTolerated) {}
 
     ClusterRoutes(Services services, Instant started) {
         this.services = services;
@@ -116,7 +126,8 @@ final class ClusterRoutes {
                 reason,
                 running,
                 in.caller.level() == Access.Level.ADMIN,
-                groups);
+                groups,
+                groups.stream().mapToInt(ClusterStatus::failuresTolerated).min().orElse(0));
     }
 
     static List<ClusterStatus> groups(MusterNode node) {

@@ -161,6 +161,14 @@ final class PlacementPlan {
                 .toList();
     }
 
+    /** Returns whether a repair that can be made now concerns a shard of the given node. */
+    boolean canRelieve(String id) {
+        return repair(shard -> shards.stream()
+                        .noneMatch(each ->
+                                each.id().equals(shard) && each.members().contains(id)))
+                .isPresent();
+    }
+
     /** Returns the most urgent repair that can be made now. */
     Optional<Move> repair(Predicate<ShardId> postponed) {
         if (!in(NodeShards.State.DISABLED).isEmpty()) {

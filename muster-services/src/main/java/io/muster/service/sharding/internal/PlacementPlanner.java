@@ -10,6 +10,8 @@ import io.muster.RequestException;
 import io.muster.ServiceException;
 import io.muster.codec.Added;
 import io.muster.codec.TypeCodec;
+import io.muster.config.ClusterKeys;
+import io.muster.config.PermanentMembers;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
@@ -44,6 +46,10 @@ final class PlacementPlanner {
     /** After so many requests in vain, other shards get their turn for a while. */
     private static final int TRIES = 6;
 
+    /** The election timeouts for which a leaving node waits while none of its shards can move. */
+    private static final int STUCK_TIMEOUTS = 3;
+
+    private static final Duration VACATE_POLL = Duration.ofMillis(250);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
     private static final TypeCodec<Request> REQUESTS = ServiceCodecs.of(Request.class);
@@ -125,6 +131,31 @@ final class PlacementPlanner {
     void stop() {
         stopped = true;
         driver.stop();
+    }
+
+    /**
+     * Has this node's shards moved away if it is a temporary member, which is about to leave. Several such members may
+     * stop at once, and a shard may have its majority on them.
+     */
+    void vacate() {
+        if (!shards.placed() || !PermanentMembers.isTemporary(node.config())) {
+            return;
+        }
+        draining = true;
+        long deadline = Waits.deadline(host, node.config().get(ClusterKeys.MEMBERS_LEAVE_TIMEOUT));
+        Duration patience = node.config().timing().electionTimeout().multipliedBy(STUCK_TIMEOUTS);
+        long stuckAt = Waits.deadline(host, patience);
+        while (Waits.left(host, deadline).isPositive()
+                && Waits.left(host, stuckAt).isPositive()) {
+            PlacementPlan plan = survey().plan();
+            if (plan.held(node.id()) == 0) {
+                return;
+            }
+            if (plan.canRelieve(node.id()) && node.glance(shards.clusterGroup()).ready()) {
+                stuckAt = Waits.deadline(host, patience);
+            }
+            var unused = Waits.doneUninterruptibly(host, new CompletableFuture<>(), VACATE_POLL);
+        }
     }
 
     private Offer answer(Request request) {

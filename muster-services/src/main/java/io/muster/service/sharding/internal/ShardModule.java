@@ -217,6 +217,11 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         started().runners().values().forEach(ShardRunner::stop);
     }
 
+    /** Moves the shards of a temporary member to other nodes. Call it before {@link #drain}. */
+    public void vacate() {
+        started().planner().vacate();
+    }
+
     /** Returns the work that this node's build cannot run. A shard with such work moves to a node that can. */
     public WaitingWork waiting() {
         return stalls.waiting();

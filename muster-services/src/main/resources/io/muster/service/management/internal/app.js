@@ -146,6 +146,9 @@ async function overview() {
   const [problems, members] = await Promise.all([call('problems'), call('members')]);
   showProblems(problems);
   show('members', ...members.map(member => memberTile(member, state.node.groups[0], problems)));
+  const spare = state.node.failuresTolerated;
+  byId('tolerance').textContent = spare === undefined ? ''
+    : `The cluster can take ${spare || 'no'} further node failure${spare > 1 ? 's' : ''}.`;
   const [shards, placement, releases, events] = await rest;
   state.events = [...events.reverse(), ...state.events].slice(0, PAGE);
   charts();

@@ -1,0 +1,198 @@
+package io.muster.node;
+
+import io.muster.ClusterStatus;
+import io.muster.Host;
+import io.muster.Member;
+import io.muster.MembershipException;
+import io.muster.MusterException;
+import io.muster.RequestException;
+import io.muster.Requests;
+import io.muster.config.PermanentMembers;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.groups.LocalGroup;
+import io.muster.wire.NodeKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+
+/**
+ * Removes the members that {@code muster.members.permanent} does not list, when they stop or stay silent.
+ *
+ * <p>A node cannot tell whether it will be started again, so a temporary member leaves at every orderly stop. It keeps
+ * running until the removal is committed, because the old majority may need it. A permanent member carries out the
+ * removal, since a node hears no more from a group that has removed it.
+ */
+final class TemporaryMembers {
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String TOPIC = "muster.leave";
+    private static final Duration LEAVE_MAX = Duration.ofSeconds(30);
+    private static final Duration ATTEMPT = Duration.ofSeconds(10);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** The election timeouts after which the leader removes a temporary member that it does not reach. */
+    private static final int SILENT_TIMEOUTS = 20;
+
+    /** The election timeouts without a quorum after which a stopping member no longer tries to leave. */
+    private static final int LEADERLESS_TIMEOUTS = 2;
+
+    private final NodeComponents parts;
+    private final Requests requests;
+    private final Host host;
+    private final BiConsumer<String, Duration> removal;
+    private final PermanentMembers permanent;
+    private final Duration election;
+    private final Map<String, Long> silentSince = new TreeMap<>();
+
+    /** @param removal removes a member from all groups within the given time, or throws */
+    TemporaryMembers(NodeComponents parts, Requests requests, Host host, BiConsumer<String, Duration> removal) {
+        this.parts = parts;
+        this.requests = requests;
+        this.host = host;
+        this.removal = removal;
+        this.permanent = PermanentMembers.of(parts.config());
+        this.election = parts.config().timing().electionTimeout();
+    }
+
+    /** Refuses an operator's removal of a running temporary member, which would join again at once. */
+    static void checkRemovable(NodeComponents parts, String id) {
+        if (PermanentMembers.of(parts.config()).excludes(id)
+                && parts.view()
+                        .reached(
+                                parts.table().commonGroups().getFirst().driver().snapshot(), NodeKey.of(id))) {
+            throw new MembershipException(
+                    MembershipException.Reason.IMPOSSIBLE,
+                    "MUSTER-0657 node '" + id + "' is running and not in muster.members.permanent, so it would join"
+                            + " again: stop it, and it leaves by itself");
+        }
+    }
+
+    /** Begins to answer members that leave, and to watch for silent ones. */
+    void start() {
+        if (parts.config().client()) {
+            return;
+        }
+        // Also without the key, which a rolling restart gives to one node after the other.
+        requests.serve(TOPIC, id -> new CompletableFuture<byte[]>()
+                .completeAsync(() -> remove(new String(id, StandardCharsets.UTF_8)), task -> host.system()
+                        .execute("muster-leave", task)));
+        if (!permanent.ids().isEmpty()) {
+            host.system().repeater("muster-members").start(this::removeSilent);
+        }
+    }
+
+    /** Returns an empty answer if the member was removed, and otherwise the reason. */
+    private byte[] remove(String id) {
+        try {
+            removal.accept(id, ATTEMPT);
+            LOG.log(Level.INFO, () -> "the temporary member " + id + " has left the cluster");
+            return new byte[0];
+        } catch (MusterException e) {
+            return String.valueOf(e.getMessage()).getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    private Optional<Duration> removeSilent() {
+        if (parts.health().isStopping() || parts.health().failure() != null) {
+            return Optional.empty();
+        }
+        List<LocalGroup> groups = parts.table().commonGroups();
+        boolean leads = parts.view().leadingTerm(groups.getFirst().driver().snapshot(), host.nanoTime()) > 0;
+        // An interrupted removal may have left the member in some groups only.
+        List<String> silent = !leads
+                ? List.of()
+                : groups.stream()
+                        .flatMap(group -> glance(group).members().stream())
+                        .filter(member -> member.state() == Member.State.UNREACHABLE)
+                        .map(Member::id)
+                        .filter(permanent::excludes)
+                        .distinct()
+                        .toList();
+        silentSince.keySet().retainAll(silent);
+        for (String id : silent) {
+            long since = silentSince.computeIfAbsent(id, first -> host.nanoTime());
+            if (host.nanoTime() - since >= SILENT_TIMEOUTS * election.toNanos()) {
+                silentSince.remove(id);
+                String refusal = new String(remove(id), StandardCharsets.UTF_8);
+                if (!refusal.isEmpty()) {
+                    LOG.log(
+                            Level.WARNING,
+                            () -> "MUSTER-0656 the silent temporary member " + id + " is not removed yet: " + refusal);
+                }
+            }
+        }
+        return Optional.of(election);
+    }
+
+    private ClusterStatus glance(LocalGroup group) {
+        return parts.view().glance(group.handle().name(), group.driver().snapshot(), group.state(), host.nanoTime());
+    }
+
+    /** Has this node removed from the cluster, if it is a temporary member. Called by the thread that stops it. */
+    void leave() {
+        if (!PermanentMembers.isTemporary(parts.config())) {
+            return;
+        }
+        String self = parts.config().node().id();
+        LocalGroup first = parts.table().commonGroups().getFirst();
+        long deadline = host.nanoTime() + LEAVE_MAX.toNanos();
+        long quorumAt = host.nanoTime();
+        String problem = "it reaches no permanent member with a quorum";
+        boolean interrupted = Thread.interrupted();
+        for (int attempt = 0; isListed(self); attempt++) {
+            long now = host.nanoTime();
+            boolean quorum = parts.view().quorum(first.driver().snapshot(), now);
+            quorumAt = quorum ? now : quorumAt;
+            if (deadline - now <= 0 || now - quorumAt > LEADERLESS_TIMEOUTS * election.toNanos()) {
+                LOG.log(Level.WARNING, "MUSTER-0656 node " + self + " stops without leaving the cluster: " + problem);
+                break;
+            }
+            List<String> helpers = glance(first).members().stream()
+                    .filter(member -> member.state() != Member.State.UNREACHABLE && !permanent.excludes(member.id()))
+                    .map(Member::id)
+                    .toList();
+            try {
+                if (quorum && !helpers.isEmpty()) {
+                    problem = ask(helpers.get(attempt % helpers.size()), self, Duration.ofNanos(deadline - now));
+                }
+                if (problem.isEmpty()) {
+                    break;
+                }
+                // This node moves no more shards, so a refusal that names its replicas is final.
+                deadline = problem.contains("MUSTER-0934") ? now : deadline;
+                host.sleep(PAUSE);
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isListed(String self) {
+        return parts.table().commonGroups().stream()
+                .flatMap(group -> glance(group).members().stream())
+                .anyMatch(member -> member.id().equals(self));
+    }
+
+    /** Returns an empty text if the other member has removed this node, and otherwise the reason. */
+    private String ask(String other, String self, Duration limit) throws InterruptedException {
+        try {
+            CompletableFuture<byte[]> answer = host.system()
+                    .withCallbacks(() -> requests.send(other, TOPIC, self.getBytes(StandardCharsets.UTF_8), limit));
+            return new String(host.await(answer, limit), StandardCharsets.UTF_8);
+        } catch (ExecutionException | TimeoutException | RequestException e) {
+            return "node " + other + " did not answer: " + (e.getCause() == null ? e : e.getCause());
+        }
+    }
+}
