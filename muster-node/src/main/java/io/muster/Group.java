@@ -17,11 +17,12 @@ public interface Group {
     String name();
 
     /**
-     * Returns whether this node holds a replica of the group. The result is false only for a shard that is {@linkplain
-     * Administration#place placed} on other nodes. Writes to such a shard are forwarded as usual, but reads fail with
-     * {@link GroupException.Reason#NOT_HERE}.
+     * Returns whether this node holds a replica of the group. The result is false on a {@linkplain
+     * MusterConfig#client client}, and for a shard that is {@linkplain Administration#place placed} on other nodes.
+     * Writes are forwarded as usual. A client reads the application's groups through a member; reads of such a shard
+     * fail with {@link GroupException.Reason#NOT_HERE}.
      *
-     * @return true unless the group is placed on other nodes
+     * @return true unless only other nodes hold the group
      */
     default boolean isLocal() {
         return true;

@@ -1,6 +1,7 @@
 package io.muster.tls;
 
 import io.muster.MusterConfig;
+import io.muster.config.ClientIds;
 import io.muster.config.SecurityKeys;
 import io.muster.spi.ConfigKey;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ final class CredentialSource {
      * validated.
      */
     Credentials parse(Map<String, CredentialFile> files) throws GeneralSecurityException {
-        String id = config.node().id();
+        String id = ClientIds.nameOf(config.node().id());
         char[] password = config.get(SecurityKeys.TLS_PASSWORD).orElse("").toCharArray();
         if (!hasFiles()) {
             return SharedSecret.of(Stream.of(SecurityKeys.SECRET, SecurityKeys.SECONDARY_SECRET)

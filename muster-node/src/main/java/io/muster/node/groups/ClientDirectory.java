@@ -7,6 +7,8 @@ import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.loop.LeaderReport;
 import io.muster.node.loop.PublishedStatus;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.state.StateCopies;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
@@ -137,11 +139,14 @@ public final class ClientDirectory {
 
     private void accept(LocalGroup group, LeaderReport report) {
         int id = group.driver().id();
-        Membership before = group.driver().placement().report().members();
+        LeaderReport before = group.driver().placement().report();
         if (group.driver().onReport(report)) {
             olderSince.remove(id);
-            if (!before.equals(report.members())) {
+            if (!before.members().equals(report.members())) {
                 node.node().membersChanged();
+            }
+            if (before.commit().index() != report.commit().index()) {
+                announceMissed(group, report.commit().index());
             }
             return;
         }
@@ -151,6 +156,18 @@ public final class ClientDirectory {
         if (older.last - older.first > 9 * periodNanos) {
             regression = "the log of group " + group.handle().name() + " is shorter than this client has seen it";
         }
+    }
+
+    /** Tells the application that entries have committed whose events this client does not get, as on a standby. */
+    private void announceMissed(LocalGroup group, long index) {
+        if (group.handle().name().startsWith("muster-")) {
+            return;
+        }
+        int id = group.driver().id();
+
+        node.loop()
+                .applier(id)
+                .offer(new ApplyTask.Run(id, group.state(), progress -> StateCopies.passed(group.state(), index)));
     }
 
     /** Returns how this client has found that a leader's log went back in time, or null if it has not. */

@@ -22,6 +22,20 @@ public record StateCopies(GroupStateMachine state, BooleanSupplier handlerFree) 
         return replica.state().logMillis();
     }
 
+    /** Tells a client's handler and subscribers that the group has committed up to an index. Runs on the applier. */
+    public static void passed(GroupStateMachine client, long index) {
+        ApplicationCode code = ApplicationCode.of(client.handler());
+        client.lock().lockWrite();
+        try {
+            if (code != null) {
+                code.passed(index, true);
+            }
+        } finally {
+            client.lock().unlockWrite();
+        }
+        client.notices().reset(index);
+    }
+
     /**
      * Loads what a replica's handler has saved, and runs a query on it.
      *

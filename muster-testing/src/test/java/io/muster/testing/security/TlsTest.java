@@ -120,6 +120,22 @@ class TlsTest {
     }
 
     @Test
+    void clientsShareTheCertificateOfTheirName() throws Exception {
+        TestCa ca = new TestCa("cluster");
+        start(1, ca.issue("n1").write(directory.resolve("own"), ca), "");
+        Map<String, String> keys = new TreeMap<>(ca.issue("web").write(directory.resolve("web"), ca));
+        keys.putAll(Map.of("muster.role", "client", "muster.node.id", "web"));
+
+        write(start(2, keys, "127.0.0.1:" + port(1)), "first");
+        write(start(3, keys, "127.0.0.1:" + port(1)), "second");
+
+        assertRejected(
+                "wrong_certificate",
+                "other~1",
+                Probe.config("web", ca.issue("web").write(directory.resolve("probe"), ca)));
+    }
+
+    @Test
     void aNodeAcceptsAPeerOnlyIfItsCertificateIsValidForItsNodeId() throws Exception {
         TestCa ca = new TestCa("cluster");
         MusterNode node = start(1, ca.issue("n1", "EC", Duration.ofDays(10)).write(directory.resolve("own"), ca), "");
