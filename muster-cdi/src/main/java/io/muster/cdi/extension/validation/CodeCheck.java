@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.ApplyContext;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -113,6 +114,23 @@ final class CodeCheck {
                         "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
                                 + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
                                 + " after the write");
+            }
+        }
+    }
+
+    /** Warns, on a client, of the writes that publish events. */
+    void publishedEvents() {
+        for (Method write : table.writes().values()) {
+            boolean publishes = walk.from(write, javaClass, call -> true).steps().stream()
+                    .anyMatch(step -> step.use().isCall()
+                            && step.type() == ApplyContext.class
+                            && step.use().name().equals("publish"));
+            if (publishes) {
+                problems.warning(
+                        ClientCheck.MEMBERS_ONLY,
+                        table.where(write),
+                        "publishes events, which only the observers on members get. On a client, observe EventsMissed"
+                                + " and read the bean again");
             }
         }
     }

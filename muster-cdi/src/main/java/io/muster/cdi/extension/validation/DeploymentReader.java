@@ -55,6 +55,7 @@ public final class DeploymentReader {
     private final Set<Field> dependencies = new HashSet<>();
 
     private boolean releases;
+    private boolean client;
 
     public DeploymentReader(BeanManager container, Config source, Problems problems) {
         this.container = container;
@@ -75,6 +76,7 @@ public final class DeploymentReader {
         problems.add(reading);
         reading.config().ifPresent(Codecs::configure);
         // An invalid configuration is reported by itself, and must not make every migration an error too.
+        client = reading.config().filter(MusterConfig::client).isPresent();
         releases =
                 reading.config().map(config -> ReleaseKey.of(config).enabled()).orElse(true);
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
@@ -107,7 +109,9 @@ public final class DeploymentReader {
                 .thenComparing(bean -> bean.javaClass().getName()));
         checkNames(beans);
         checkGroups(beans);
-        if (releases && reading.config().isPresent()) {
+        if (client) {
+            beans.forEach(bean -> ClientCheck.check(bean, problems));
+        } else if (releases && reading.config().isPresent()) {
             beans.forEach(this::checkStandby);
         }
         beanKeys.checkBeans(types.stream().map(DeploymentReader::name).toList(), problems);
@@ -218,6 +222,9 @@ public final class DeploymentReader {
         flow.reads();
         flow.writes(onlyWarn, own != null);
         check.firedEvents();
+        if (client) {
+            check.publishedEvents();
+        }
         BatchHook hook = BatchHookReader.read(javaClass, table, check, flow, problems);
         List<Migration> migrations = new MigrationReader(
                         table, releases, method -> flow.write(method, onlyWarn, own != null), problems)
