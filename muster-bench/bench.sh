@@ -13,6 +13,7 @@
 #   bench.sh divergence          write throughput with and without the comparison of replicas
 #   bench.sh capacity            heap of nodes, shards, entities and workflows
 #   bench.sh tls [rounds [secs]] write throughput with and without TLS
+#   bench.sh clients [rounds [secs]] writes through a client against a follower; cost of 500 idle clients
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
@@ -53,6 +54,7 @@ case "${1:-peers}" in
     groups) program=GroupsBenchmark ;;
     divergence) program=DivergenceBenchmark ;;
     tls) program=TlsBenchmark ;;
+    clients) program=ClientsBenchmark ;;
     services) program=ServicesBenchmark ;;
     entities) program=EntityBenchmark ;;
     workflows) program=DbosWorkflows ;;

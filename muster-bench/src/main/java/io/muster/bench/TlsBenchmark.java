@@ -90,14 +90,16 @@ public final class TlsBenchmark {
             // Both followers must be connected, or a round would measure two nodes.
             nodes.forEach(node -> node.awaitLeader(TIMEOUT));
             String leader = nodes.getFirst().awaitLeader(TIMEOUT);
-            return load(nodes.get(Integer.parseInt(leader.substring(1))).group(MusterNode.DEFAULT_GROUP), length);
+            return load(
+                    nodes.get(Integer.parseInt(leader.substring(1))).group(MusterNode.DEFAULT_GROUP), CALLERS, length);
         } finally {
             nodes.forEach(MusterNode::close);
             ports.forEach(FreePort::close);
         }
     }
 
-    private static long load(Group group, Duration length) {
+    /** Returns the number of writes that the callers complete in the given time. */
+    static long load(Group group, int callers, Duration length) {
         WriteOptions options = WriteOptions.of(TIMEOUT);
         long end = System.nanoTime() + length.toNanos();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -109,7 +111,7 @@ public final class TlsBenchmark {
                 return count;
             };
             return Stream.generate(() -> CompletableFuture.supplyAsync(caller, threads))
-                    .limit(CALLERS)
+                    .limit(callers)
                     .toList()
                     .stream()
                     .mapToLong(CompletableFuture::join)
