@@ -130,6 +130,7 @@ class ClientScenarioTest {
             }
 
             cluster.await("the new members", () -> members(cluster, CLIENT).equals(List.of("n5", "n6")));
+            cluster.awaitReady();
             assertEquals(2, cluster.sim.await(cluster.write(CLIENT)).length());
         }
     }
