@@ -9,6 +9,7 @@ import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.lock.ClusterReadWriteLock;
 import io.muster.service.lock.Held;
+import io.muster.testing.SimNodes;
 import io.muster.testing.linear.History;
 import io.muster.testing.linear.Linearizability;
 import io.muster.testing.linear.Model;
@@ -26,42 +27,51 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks histories of two clients on each node, under crashes, pauses and partitions, for linearizability. */
+/** Checks histories of two callers on each member or client, under crashes, pauses and partitions. */
 @Tag("deep")
 class CoordinationHistoriesTest {
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofDays(1);
 
-    @Test
-    void theQueueIsLinearizable() {
-        check(Service.COLLECTIONS, new CoordinationModels.QueueModel(), QueueClients::new);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theQueueIsLinearizable(boolean throughClients) {
+        check(throughClients, Service.COLLECTIONS, new CoordinationModels.QueueModel(), QueueClients::new);
     }
 
-    @Test
-    void theLatchIsLinearizable() {
-        check(Service.COLLECTIONS, new CoordinationModels.LatchModel(), LatchClients::new);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLatchIsLinearizable(boolean throughClients) {
+        check(throughClients, Service.COLLECTIONS, new CoordinationModels.LatchModel(), LatchClients::new);
     }
 
-    @Test
-    void theReadWriteLockIsLinearizable() {
-        check(Service.LOCKS, new CoordinationModels.LockModel(), LockClients::new);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReadWriteLockIsLinearizable(boolean throughClients) {
+        check(throughClients, Service.LOCKS, new CoordinationModels.LockModel(), LockClients::new);
     }
 
-    private static void check(Service service, Model<?> model, Supplier<Clients> factory) {
+    private static void check(boolean throughClients, Service service, Model<?> model, Supplier<Clients> factory) {
         long operations = 0;
         for (long seed : ServiceCluster.seeds(2, 12)) {
             Clients clients = factory.get();
             SplittableRandom random = new SplittableRandom(seed);
             clients.random = random.split();
-            try (ServiceCluster cluster =
-                    new ServiceCluster(seed, Map.of("muster.snapshot.entries", "50"), clients::start, service)) {
-                cluster.sim().runFor(Duration.ofSeconds(3));
-                IntStream.range(0, 5).forEach(round -> cluster.strike(random));
-                clients.stopped = true;
-                cluster.sim().runFor(Duration.ofSeconds(15));
-                cluster.sim().converge();
+            if (throughClients) {
+                ClientFixture cluster = new ClientFixture(seed, clients::start) {};
+                try {
+                    run(cluster.sim, clients, () -> cluster.strike(random));
+                } finally {
+                    cluster.close();
+                }
+            } else {
+                try (ServiceCluster cluster =
+                        new ServiceCluster(seed, Map.of("muster.snapshot.entries", "50"), clients::start, service)) {
+                    run(cluster.sim(), clients, () -> cluster.strike(random));
+                }
             }
             Verdict verdict = Linearizability.check(model, clients.history());
             Verdict.Linearizable fine =
@@ -70,6 +80,14 @@ class CoordinationHistoriesTest {
             operations += fine.operations();
         }
         System.out.println(model.getClass().getSimpleName() + ": " + operations + " operations");
+    }
+
+    private static void run(SimNodes sim, Clients clients, Runnable strike) {
+        sim.runFor(Duration.ofSeconds(3));
+        IntStream.range(0, 5).forEach(round -> strike.run());
+        clients.stopped = true;
+        sim.runFor(Duration.ofSeconds(15));
+        sim.converge();
     }
 
     private abstract static class Clients {

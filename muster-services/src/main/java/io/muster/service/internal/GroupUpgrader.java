@@ -9,7 +9,6 @@ import io.muster.WriteOptions;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,7 +32,6 @@ final class GroupUpgrader<C> {
     private final MemberLevels levels;
     private final Driver driver;
     private final long warnAt;
-    private final ServiceQuery<Boolean, Integer> levelQuery;
     private final AtomicInteger reported = new AtomicInteger(1);
     private volatile long askAgainAt;
     private volatile boolean tried;
@@ -46,7 +44,6 @@ final class GroupUpgrader<C> {
         this.levels = new MemberLevels(group.node(), state.kind(), state.newestLevel());
         this.driver = new Driver(group.host(), group.group().name() + "-upgrade");
         this.warnAt = Waits.deadline(group.host(), WARN_AFTER);
-        this.levelQuery = group.query("level", Boolean.class, Integer.class, none -> state.appliedLevel());
         this.askAgainAt = group.host().nanoTime();
     }
 
@@ -103,14 +100,13 @@ final class GroupUpgrader<C> {
     }
 
     private int ask(Duration timeout) {
-        Integer level = levelQuery.read(Consistency.LINEARIZABLE, true, timeout);
-        return reported.accumulateAndGet(Objects.requireNonNull(level), Math::max);
+        return reported.accumulateAndGet(group.leader().level(timeout), Math::max);
     }
 
     /** Returns the level that the leader has reported to this client. One below the upgrade's is asked for again. */
     int reportedLevel() {
         if (!reached() && !Waits.left(group.host(), askAgainAt).isPositive()) {
-            levelQuery.peek(true).ifPresent(level -> reported.accumulateAndGet(level, Math::max));
+            group.leader().peekLevel().ifPresent(level -> reported.accumulateAndGet(level, Math::max));
             askAgainAt = Waits.deadline(group.host(), MemberLevels.WAIT);
         }
         return reported.get();

@@ -4,10 +4,11 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterNode;
-import io.muster.Requests;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -28,7 +29,19 @@ public final class ServiceGroup<C, R> {
     private final WriteOptions defaults;
     private final boolean client;
     private volatile @Nullable GroupUpgrader<C> upgrader;
-    private @Nullable GroupQueries<ServiceGroup<?, ?>> queries;
+    private volatile @Nullable Queries queries;
+
+    /** What a group needs from its named queries. */
+    public interface Queries {
+        /** Returns the command level by a linearizable read. */
+        int level(Duration timeout);
+
+        /** Returns the command level of the leader's replica, or empty if the leader does not answer. */
+        Optional<Integer> peekLevel();
+
+        /** Releases the large results that clients have abandoned. */
+        void forgetOld();
+    }
 
     /** Binds the handler of a group to the node that runs it. */
     public ServiceGroup(MusterNode node, String name, ServiceState<C, R> state) {
@@ -67,47 +80,31 @@ public final class ServiceGroup<C, R> {
                 : read(this::level);
     }
 
-    /** Returns whether this node has no replica, so that only a {@link ServiceQuery} can read the group. */
+    /** Returns whether this node has no replica, so that only a named query can read the group. */
     public boolean onClient() {
         return client;
     }
 
-    /**
-     * Declares a query, and answers it for clients. Call this method at the start, on every node.
-     *
-     * @param query a short query that does not throw or return mutable state; null is a valid result
-     */
-    public <A, T> ServiceQuery<A, T> query(
-            String name, Class<A> argument, Class<T> result, Function<A, @Nullable T> query) {
-        return serve(GroupQuery.of(name, argument, result, (same, value) -> query.apply(value)));
-    }
-
-    /** Like the other {@code query}, with the changes after which it is repeated for a waiting caller. */
-    public <A, T> ServiceQuery<A, T> query(
-            String name,
-            Class<A> argument,
-            Class<T> result,
-            Function<A, @Nullable T> query,
-            Function<A, ServiceQuery.Changes> changes) {
-        GroupQuery<ServiceGroup<?, ?>, A, T> named =
-                GroupQuery.of(name, argument, result, (same, value) -> query.apply(value));
-        return serve(named.wokenBy(changes::apply));
-    }
-
-    private synchronized <A, T> ServiceQuery<A, T> serve(GroupQuery<ServiceGroup<?, ?>, A, T> query) {
-        if (queries == null) {
-            queries = new GroupQueries<>(
-                    node, "muster.query." + group.name(), Requests.OPEN_MAX / 8, new ServiceReplica(this));
-            queries.start();
+    /** Returns the queries of this group, which the first call creates. */
+    public synchronized Queries queries(Function<ServiceGroup<?, ?>, Queries> factory) {
+        Queries known = queries;
+        if (known == null) {
+            known = factory.apply(this);
+            queries = known;
         }
-        queries.serve(query);
-        return new ServiceQuery<>(queries, query, this);
+        return known;
+    }
+
+    /** Returns the queries through which a client reads the level. */
+    Queries leader() {
+        return Objects.requireNonNull(queries, "the service has declared no query");
     }
 
     /** Releases the large results that clients have abandoned. */
-    synchronized void forgetOldResults() {
-        if (queries != null) {
-            queries.forgetOld();
+    void forgetOldResults() {
+        Queries known = queries;
+        if (known != null) {
+            known.forgetOld();
         }
     }
 

@@ -4,8 +4,8 @@ import io.muster.Host;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.query.ServiceQuery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -63,7 +63,7 @@ final class ChangeFeed {
         this.restrictions = restrictions;
         this.id = group.node().id() + "/" + host.clock().millis() + "/" + host.nanoTime();
         this.cleaner = new Driver(host, "muster-change-feed");
-        this.polls = group.query("changes", Poll.class, Batch.class, this::answer);
+        this.polls = ServiceQuery.declare(group, "changes", Poll.class, Batch.class, this::answer);
     }
 
     /** Asks the leader once, and returns empty if it does not answer. */

@@ -4,7 +4,7 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
+import io.muster.service.internal.query.ServiceQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,7 +30,8 @@ record ClaimGuard(
                 group,
                 restrictions,
                 ownClaims,
-                group.query(
+                ServiceQuery.declare(
+                        group,
                         "claims",
                         String.class,
                         Restrictions.Rule.class,

@@ -7,10 +7,10 @@ import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
-import io.muster.service.internal.Signals;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.query.ServiceQuery;
+import io.muster.service.internal.query.Signals;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -63,10 +63,11 @@ final class DataReads {
         this.table = table;
         this.restrictions = restrictions;
         this.feed = new ChangeFeed(group, table, restrictions);
-        this.reads = group.query("read", Read.class, Answer.class, this::answer);
-        this.waits = group.query(
-                "await", Await.class, Long.class, this::met, await -> wakeup -> watch(await.name(), wakeup));
-        this.version = group.query(
+        this.reads = ServiceQuery.declare(group, "read", Read.class, Answer.class, this::answer);
+        this.waits = ServiceQuery.declare(
+                group, "await", Await.class, Long.class, this::met, await -> wakeup -> watch(await.name(), wakeup));
+        this.version = ServiceQuery.declare(
+                group,
                 "version",
                 Boolean.class,
                 Long.class,

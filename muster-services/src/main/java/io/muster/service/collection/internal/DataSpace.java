@@ -5,8 +5,8 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.query.ServiceQuery;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -29,7 +29,8 @@ final class DataSpace {
         this.table = table;
         this.maxBytes = maxBytes;
         this.estimateUntil = group.host().nanoTime();
-        this.usage = group.query(
+        this.usage = ServiceQuery.declare(
+                group,
                 "space",
                 Boolean.class,
                 Usage.class,

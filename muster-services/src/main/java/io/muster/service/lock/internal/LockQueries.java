@@ -2,8 +2,8 @@ package io.muster.service.lock.internal;
 
 import io.muster.Consistency;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
-import io.muster.service.internal.Signals;
+import io.muster.service.internal.query.ServiceQuery;
+import io.muster.service.internal.query.Signals;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.LockStatus;
 import java.time.Duration;
@@ -44,30 +44,33 @@ final class LockQueries {
     record Claims(Map<Long, Long> tokens) {}
 
     LockQueries(ServiceGroup<?, ?> group, LockTable table) {
-        status = group.query("lock", String.class, LockStatus.class, name -> table.status(name)
+        status = ServiceQuery.declare(group, "lock", String.class, LockStatus.class, name -> table.status(name)
                 .orElse(null));
-        holders = group.query("holders", StoredNames.class, Holders.class, names -> {
+        holders = ServiceQuery.declare(group, "holders", StoredNames.class, Holders.class, names -> {
             Map<String, Holder> found = new HashMap<>();
             names.all().forEach(name -> table.holder(name).ifPresent(holder -> found.put(name, holder)));
             return new Holders(found);
         });
-        pages = group.query(
+        pages = ServiceQuery.declare(
+                group,
                 "locks",
                 Page.class,
                 Statuses.class,
                 page -> new Statuses(table.list(page.space(), page.after(), page.limit())));
-        load = group.query(
+        load = ServiceQuery.declare(
+                group,
                 "load",
                 String.class,
                 Load.class,
                 name -> new Load(table.holders(name), table.waiters(name), table.names()));
-        claims = group.query(
+        claims = ServiceQuery.declare(
+                group,
                 "claims",
                 Since.class,
                 Claims.class,
                 since -> claims(table, since),
                 since -> wakeup -> grants.add(since.lease(), wakeup));
-        renewals = group.query("renewals", Long.class, Long.class, table::renewals);
+        renewals = ServiceQuery.declare(group, "renewals", Long.class, Long.class, table::renewals);
     }
 
     private static @Nullable Claims claims(LockTable table, Since since) {

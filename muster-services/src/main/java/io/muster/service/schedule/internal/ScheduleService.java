@@ -5,11 +5,11 @@ import io.muster.ServiceException;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.query.ServiceQuery;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.Campaign;
 import io.muster.service.lock.internal.LockService;
@@ -70,13 +70,14 @@ public final class ScheduleService implements ClusterSchedules {
         this.state = state;
         this.locks = locks;
         this.contexts = contexts;
-        this.listing = group.query("schedules", StoredNames.class, Listing.class, more -> {
+        this.listing = ServiceQuery.declare(group, "schedules", StoredNames.class, Listing.class, more -> {
             Set<String> names = new TreeSet<>(state.tasks().schedules());
             names.addAll(more.all());
             return new Listing(names.stream().map(name -> read(state, name)).toList());
         });
-        this.single = group.query("schedule", String.class, Stored.class, name -> read(state, name));
-        this.records = group.query(
+        this.single = ServiceQuery.declare(group, "schedule", String.class, Stored.class, name -> read(state, name));
+        this.records = ServiceQuery.declare(
+                group,
                 "records",
                 String.class,
                 Records.class,

@@ -4,10 +4,10 @@ import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.query.ServiceQuery;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.Namespace;
 import io.muster.service.schedule.TaskStatus;
@@ -32,7 +32,8 @@ public final class TaskInventory {
     TaskInventory(ServiceGroup<CoordinationCommand, CoordinationReply> group, CoordinationState state) {
         this.group = group;
         this.state = state;
-        this.statuses = group.query("tasks", Boolean.class, Statuses.class, none -> new Statuses(all()));
+        this.statuses =
+                ServiceQuery.declare(group, "tasks", Boolean.class, Statuses.class, none -> new Statuses(all()));
     }
 
     /** Returns the singletons and then the schedules, each by name. */

@@ -2,7 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.Consistency;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.ServiceQuery;
+import io.muster.service.internal.query.ServiceQuery;
 import io.muster.service.topic.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,17 +31,19 @@ final class TopicQueries {
     record Parties(List<TopicTables.Party> all) {}
 
     TopicQueries(ServiceGroup<?, ?> group, TopicTables tables) {
-        pages = group.query("page", Range.class, Messages.class, range -> {
+        pages = ServiceQuery.declare(group, "page", Range.class, Messages.class, range -> {
             TopicReply refusal = tables.otherType(range.topic(), range.type());
             long position = tables.offsets(range.topic()).position(range.offset());
             return new Messages(refusal == null ? tables.page(range.topic(), position, range.limit()) : null, refusal);
         });
-        status = group.query(
+        status = ServiceQuery.declare(
+                group,
                 "topic",
                 Typed.class,
                 Status.class,
                 it -> new Status(tables.status(it.topic(), it.type()), tables.otherType(it.topic(), it.type())));
-        statuses = group.query(
+        statuses = ServiceQuery.declare(
+                group,
                 "topics",
                 Boolean.class,
                 Statuses.class,
@@ -49,7 +51,7 @@ final class TopicQueries {
                         .sorted()
                         .map(name -> tables.status(name, ""))
                         .toList()));
-        consumers = group.query("consumers", Boolean.class, Parties.class, none -> {
+        consumers = ServiceQuery.declare(group, "consumers", Boolean.class, Parties.class, none -> {
             List<TopicTables.Party> all = new ArrayList<>();
             for (String topic : tables.topicsWithConsumers()) {
                 tables.consumers(topic).keySet().forEach(name -> all.add(new TopicTables.Party(topic, name)));

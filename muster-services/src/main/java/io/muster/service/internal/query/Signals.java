@@ -1,5 +1,6 @@
-package io.muster.service.internal;
+package io.muster.service.internal.query;
 
+import io.muster.service.internal.Wakeup;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

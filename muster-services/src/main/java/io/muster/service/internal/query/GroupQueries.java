@@ -1,4 +1,4 @@
-package io.muster.service.internal;
+package io.muster.service.internal.query;
 
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus;
@@ -11,6 +11,10 @@ import io.muster.NotReadyException;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.codec.TypeCodec;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.Waits;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -134,7 +138,10 @@ public final class GroupQueries<S> {
         served.put(query.name(), query);
     }
 
-    /** Runs a query. From a node without a replica, {@code LOCAL} reads that of the leader. */
+    /**
+     * Runs a query. From a node without a replica, {@code LOCAL} reads that of the leader. A limit of zero asks it
+     * once.
+     */
     public <A, T> @Nullable T read(
             Address group, Consistency level, GroupQuery<S, A, T> query, A argument, Duration limit) {
         long deadline = Waits.deadline(host, limit);
@@ -144,7 +151,10 @@ public final class GroupQueries<S> {
                 if (replicas.holds(group)) {
                     return replicas.<@Nullable T>read(group, level, query.with(argument));
                 }
-                Response response = ask(group, query, argument, level != Consistency.LOCAL, Duration.ZERO);
+                Duration patience = limit.isPositive()
+                        ? Waits.max(RETRY_AFTER, Waits.min(Waits.left(host, deadline), silence()))
+                        : silence();
+                Response response = ask(group, query, argument, level != Consistency.LOCAL, Duration.ZERO, patience);
                 if (response instanceof Chunk whole) {
                     return query.results().decode(whole.bytes().array());
                 }
@@ -196,7 +206,8 @@ public final class GroupQueries<S> {
         boolean waits = longPolls.incrementAndGet() <= longPollsMax;
         Response response;
         try {
-            response = ask(group, query, argument, false, waits ? Waits.min(left, Driver.IDLE) : Duration.ZERO);
+            response =
+                    ask(group, query, argument, false, waits ? Waits.min(left, Driver.IDLE) : Duration.ZERO, silence());
         } finally {
             longPolls.decrementAndGet();
         }
@@ -210,7 +221,13 @@ public final class GroupQueries<S> {
     }
 
     /** Returns the whole result from the leader as one chunk, or a refusal. */
-    private <A> Response ask(Address group, GroupQuery<S, A, ?> query, A argument, boolean linearizable, Duration wait)
+    private <A> Response ask(
+            Address group,
+            GroupQuery<S, A, ?> query,
+            A argument,
+            boolean linearizable,
+            Duration wait,
+            Duration patience)
             throws InterruptedException {
         ClusterStatus status = node.glance(replicas.name(group));
         if (status.phase() == ClusterStatus.Phase.STOPPED || status.phase() == ClusterStatus.Phase.HALTED) {
@@ -222,21 +239,25 @@ public final class GroupQueries<S> {
         }
         Bytes encoded = Bytes.of(query.arguments().encode(argument));
         long millis = wait.plusNanos(999_999).toMillis();
-        Response response = send(leader, new Ask(group, query.name(), encoded, linearizable, millis), wait);
+        Response response =
+                send(leader, new Ask(group, query.name(), encoded, linearizable, millis), wait.plus(patience));
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         while (response instanceof Chunk chunk) {
             whole.writeBytes(chunk.bytes().array());
             if (chunk.result() == 0) {
                 return new Chunk(Bytes.of(whole.toByteArray()), 0);
             }
-            response = send(leader, new More(chunk.result(), whole.size()), Duration.ZERO);
+            response = send(leader, new More(chunk.result(), whole.size()), silence());
         }
         return response;
     }
 
-    private Response send(String leader, Request request, Duration wait) throws InterruptedException {
-        // A leader that is silent for longer has been replaced.
-        Duration limit = wait.plus(Waits.max(Driver.IDLE, node.config().timing().electionTimeout()));
+    /** A leader that is silent for longer has been replaced. */
+    private Duration silence() {
+        return Waits.max(Driver.IDLE, node.config().timing().electionTimeout());
+    }
+
+    private Response send(String leader, Request request, Duration limit) throws InterruptedException {
         CompletableFuture<byte[]> answer = node.requests().send(leader, topic, REQUESTS.encode(request), limit);
         try {
             return Waits.done(host, answer, limit.plus(Driver.IDLE))

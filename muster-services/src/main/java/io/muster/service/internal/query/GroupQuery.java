@@ -1,6 +1,7 @@
-package io.muster.service.internal;
+package io.muster.service.internal.query;
 
 import io.muster.codec.TypeCodec;
+import io.muster.service.internal.ServiceCodecs;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

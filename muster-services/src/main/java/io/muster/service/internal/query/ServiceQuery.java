@@ -1,10 +1,15 @@
-package io.muster.service.internal;
+package io.muster.service.internal.query;
 
 import io.muster.Consistency;
 import io.muster.ReadTimeoutException;
+import io.muster.service.internal.Blocking;
+import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.WorkflowThread;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +39,29 @@ public final class ServiceQuery<A, T> {
         this.query = query;
         this.group = group;
         this.address = new GroupQueries.Address(group.group().name(), 0);
+    }
+
+    /**
+     * Declares a query, and answers it for clients. Call this method at the start, on every node.
+     *
+     * @param query a short query that does not throw or return mutable state; null is a valid result
+     */
+    public static <A, T> ServiceQuery<A, T> declare(
+            ServiceGroup<?, ?> group, String name, Class<A> argument, Class<T> result, Function<A, @Nullable T> query) {
+        return declare(group, name, argument, result, query, value -> wakeup -> () -> {});
+    }
+
+    /** Like the other {@code declare}, with the changes after which the query is repeated for a waiting caller. */
+    public static <A, T> ServiceQuery<A, T> declare(
+            ServiceGroup<?, ?> group,
+            String name,
+            Class<A> argument,
+            Class<T> result,
+            Function<A, @Nullable T> query,
+            Function<A, Changes> changes) {
+        GroupQuery<ServiceGroup<?, ?>, A, T> named =
+                GroupQuery.of(name, argument, result, (same, value) -> query.apply(value));
+        return ServiceQueries.of(group).serve(named.wokenBy(changes::apply));
     }
 
     /** Runs a linearizable query that always has a result. */
