@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
-import com.google.common.collect.testing.ListTestSuiteBuilder;
 import com.google.common.collect.testing.SetTestSuiteBuilder;
-import com.google.common.collect.testing.TestStringListGenerator;
 import com.google.common.collect.testing.TestStringMapGenerator;
 import com.google.common.collect.testing.TestStringSetGenerator;
 import com.google.common.collect.testing.features.CollectionFeature;
 import com.google.common.collect.testing.features.CollectionSize;
-import com.google.common.collect.testing.features.ListFeature;
 import com.google.common.collect.testing.features.MapFeature;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,16 +23,15 @@ import java.util.stream.Stream;
 import junit.framework.TestFailure;
 import junit.framework.TestResult;
 import junit.framework.TestSuite;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The suites of guava-testlib. */
 abstract class CollectionContract {
-    private static int names;
+    static int names;
 
     abstract ReplicatedCollections collections();
 
-    private static void assertPasses(TestSuite suite, int atLeast) {
+    static void assertPasses(TestSuite suite, int atLeast) {
         TestResult result = new TestResult();
         suite.run(result);
         List<TestFailure> failures = new ArrayList<>(Collections.list(result.errors()));
@@ -79,26 +75,6 @@ abstract class CollectionContract {
                         .withFeatures(CollectionFeature.GENERAL_PURPOSE, CollectionSize.ANY)
                         .createTestSuite(),
                 200);
-    }
-
-    @Test
-    @Tag("deep")
-    void theListIsAList() {
-        assertPasses(
-                ListTestSuiteBuilder.using(new TestStringListGenerator() {
-                            @Override
-                            protected List<String> create(String[] elements) {
-                                String name = "l" + names++ % 1000;
-                                collections().delete(name);
-                                List<String> list = collections().list(name, String.class);
-                                list.addAll(Arrays.asList(elements));
-                                return list;
-                            }
-                        })
-                        .named("list")
-                        .withFeatures(ListFeature.GENERAL_PURPOSE, CollectionSize.ANY)
-                        .createTestSuite(),
-                400);
     }
 
     @Test
