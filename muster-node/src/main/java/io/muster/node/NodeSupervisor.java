@@ -274,6 +274,11 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
                     : leaders.contains(0L)
                             ? config.timing().electionTimeout()
                             : config.peers().pollInterval();
+            if (config.client()) {
+                pause = peerAdmission
+                        .asClient()
+                        .nextProbePause(pause, config.peers().pollInterval());
+            }
             nextRefresh = now + pause.toNanos();
             addresses.refresh(failureDetector::alive);
         }

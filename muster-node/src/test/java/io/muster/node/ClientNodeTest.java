@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ApplyContext;
 import io.muster.Consistency;
 import io.muster.DataDirectory;
 import io.muster.DeploymentRejectedException;
@@ -17,10 +18,15 @@ import io.muster.WriteOptions;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Journal;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +139,85 @@ class ClientNodeTest {
                         DataDirectory.at(cluster.data(0)).unsafeNewCluster("n1 goes on alone");
                     },
                     "belongs to cluster");
+        }
+    }
+
+    @Test
+    void aClientHaltsWhenAnEmptyClusterHasALaterTerm() {
+        try (Cluster cluster = Cluster.of(directory, 1)) {
+            // The second directory has a short log, and a later term than the first will have.
+            cluster.with("muster.data.dir", directory.resolve("short").toString());
+            for (int i = 0; i < 4; i++) {
+                cluster.start(0).write("a");
+                cluster.stop(0);
+            }
+            cluster.with("muster.data.dir", directory.resolve("long").toString());
+            Cluster.Member member = cluster.start(0);
+            for (int i = 0; i < 30; i++) {
+                member.write("b");
+            }
+            try (MusterNode client = client(cluster.address(0)).start()) {
+                Await.until("readiness", () -> client.glance(GROUP).ready());
+                cluster.stop(0);
+                cluster.with("muster.data.dir", directory.resolve("short").toString());
+                cluster.start(0);
+                Await.until("the halt", () -> client.glance(GROUP).failure() != null);
+                assertTrue(client.glance(GROUP).failure().startsWith("MUSTER-0653"));
+            }
+        }
+    }
+
+    @Test
+    void aClientProbesAClusterWithoutALeaderLessAndLessOften() {
+        try (Cluster cluster = Cluster.of(directory, 3);
+                MusterNode alone =
+                        MusterNode.start(cluster.config(0), Map.of(GROUP, new Journal()), 0, cluster.storage)) {
+            long began = System.nanoTime();
+            try (MusterNode client = client(cluster.address(0)).start()) {
+                // One connection stays, and six probes have five pauses between them.
+                Await.until("the probes", () -> alone.metrics().get("muster_transport_accepted_total") >= 7);
+                long first = client.config().timing().heartbeatInterval().toNanos();
+                assertTrue(System.nanoTime() - began >= (1 + 2 + 4 + 8 + 16) * first);
+            }
+        }
+    }
+
+    @Test
+    void copiesForClientsAreSavedOnTheThreadThatAppliesCommands() {
+        Set<Thread> threads = ConcurrentHashMap.newKeySet();
+        Journal state = new Journal() {
+            @Override
+            public byte[] apply(byte[] command, ApplyContext context) {
+                threads.add(Thread.currentThread());
+                return super.apply(command, context);
+            }
+
+            @Override
+            public void save(OutputStream out) throws IOException {
+                if (applied() > 0) {
+                    threads.add(Thread.currentThread());
+                }
+                super.save(out);
+            }
+        };
+        try (Cluster ports = Cluster.of(directory, 1);
+                MusterNode member = MusterNode.builder()
+                        .preset(Preset.TESTING)
+                        .nodeId("n1")
+                        .port(ports.config(0).node().port())
+                        .property("muster.data.dir", "memory:")
+                        .handler(GROUP, state)
+                        .start();
+                MusterNode client = client(ports.address(0)).start()) {
+            for (int i = 1; i <= 20; i++) {
+                write(member, "a");
+                assertEquals(
+                        i,
+                        client.group(GROUP)
+                                .read(Consistency.LINEARIZABLE, TIMEOUT, copy::lines)
+                                .size());
+            }
+            assertEquals(1, threads.size(), threads::toString);
         }
     }
 

@@ -140,6 +140,12 @@ public final class ClientDirectory {
     private void accept(LocalGroup group, LeaderReport report) {
         int id = group.driver().id();
         LeaderReport before = group.driver().placement().report();
+        if (report.commit().term() > before.commit().term()
+                && report.commit().index() < before.commit().index()) {
+            // A leader reports only after it has committed all entries of earlier terms.
+            regression = shorterLog(group);
+            return;
+        }
         if (group.driver().onReport(report)) {
             olderSince.remove(id);
             if (!before.members().equals(report.members())) {
@@ -154,8 +160,12 @@ public final class ClientDirectory {
         long now = node.environment().nanoTime();
         Older older = olderSince.merge(id, new Older(now, now), (known, next) -> known.until(now, 3 * periodNanos));
         if (older.last - older.first > 9 * periodNanos) {
-            regression = "the log of group " + group.handle().name() + " is shorter than this client has seen it";
+            regression = shorterLog(group);
         }
+    }
+
+    private static String shorterLog(LocalGroup group) {
+        return "the log of group " + group.handle().name() + " is shorter than this client has seen it";
     }
 
     /** Tells the application that entries have committed whose events this client does not get, as on a standby. */

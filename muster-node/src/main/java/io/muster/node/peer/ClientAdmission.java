@@ -6,6 +6,7 @@ import io.muster.transport.HandshakePolicy;
 import io.muster.transport.PeerAddress;
 import io.muster.wire.ClusterId;
 import io.muster.wire.Hello;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ public final class ClientAdmission implements HandshakePolicy {
     private final PeerAdmission members;
     private volatile ClusterId cluster = ClusterId.UNKNOWN;
     private @Nullable String otherCluster;
+    private Duration probePause = Duration.ZERO;
 
     ClientAdmission(PeerAdmission members) {
         this.members = members;
@@ -45,6 +47,22 @@ public final class ClientAdmission implements HandshakePolicy {
         cluster = theirs.cluster();
         members.peerRegistry().onHandshake(theirs.key(), theirs.info());
         return null;
+    }
+
+    /**
+     * Returns the pause before the next probes, which doubles while a leader is missing. Each probe costs a member a
+     * handshake, and all clients miss a leader at the same time.
+     *
+     * @param usual the pause that a member would make
+     * @param idle the pause when all groups have a leader, and the longest one
+     */
+    public Duration nextProbePause(Duration usual, Duration idle) {
+        if (usual.compareTo(idle) >= 0) {
+            probePause = Duration.ZERO;
+            return usual;
+        }
+        probePause = Duration.ofNanos(Math.clamp(2 * probePause.toNanos(), usual.toNanos(), idle.toNanos()));
+        return probePause;
     }
 
     /** Records why a node that has answered a probe will not be called. */

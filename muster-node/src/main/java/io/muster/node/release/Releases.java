@@ -75,7 +75,7 @@ public final class Releases {
             }
         });
         if (!readable.isEmpty()) {
-            ReplicaReads reads = new ReplicaReads(host, node.config());
+            ReplicaReads reads = new ReplicaReads(host, node.config(), readable, loop);
             requests.serve(ReleaseRequests.TOPIC, new ReleaseRequests(byId, readable, reads, enabled)::answer);
         }
         if (!node.config().client()) {

@@ -7,7 +7,10 @@ import io.muster.MusterException;
 import io.muster.Requests;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
+import io.muster.node.client.GroupReads;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.state.CopySource;
 import io.muster.node.state.NoLocalStateException;
 import io.muster.node.state.StateCopies;
 import io.muster.read.ReadOptions;
@@ -20,6 +23,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -75,7 +79,11 @@ final class ReplicaReads {
     private final Host host;
     private final int partBytes;
 
-    ReplicaReads(Host host, MusterConfig config) {
+    private final Map<Integer, CopySource<Result>> copies = new HashMap<>();
+
+    ReplicaReads(Host host, MusterConfig config, Map<Integer, LocalGroup> groups, NodeLoop loop) {
+        groups.forEach((id, group) -> copies.put(
+                id, new CopySource<>(id, group.state(), loop.applier(id), () -> result(group, copy(group)))));
         this.host = host;
         this.partBytes = Math.min(PART_BYTES, config.limits().frameSize() / 2);
     }
@@ -101,14 +109,14 @@ final class ReplicaReads {
 
     private byte[] answer(LocalGroup group, ReadOptions options, long seen, byte[] query) {
         try {
-            Result result = group.handle()
-                    .reads()
-                    .readLocally(
-                            options,
-                            seen,
-                            () -> new Result(
-                                    group.state().applied(), StateCopies.logMillis(group.state()), run(group, query)));
-            return encode(result);
+            GroupReads reads = group.handle().reads();
+            if (query.length > 0) {
+                return encode(reads.readLocally(options, seen, () -> result(group, run(group, query))));
+            }
+            // A copy that begins after this read is at least as recent.
+            var unused = reads.readLocally(options, seen, () -> true);
+            return encode(
+                    Objects.requireNonNull(copies.get(group.driver().id())).take(host, options.timeout()));
         } catch (Declined e) {
             return refusal(e.outcome, e);
         } catch (SessionTokenException e) {
@@ -118,10 +126,11 @@ final class ReplicaReads {
         }
     }
 
+    private static Result result(LocalGroup group, byte[] bytes) {
+        return new Result(group.state().applied(), StateCopies.logMillis(group.state()), bytes);
+    }
+
     private static byte[] run(LocalGroup group, byte[] query) {
-        if (query.length == 0) {
-            return copy(group);
-        }
         ApplicationCode code = ApplicationCode.of(group.state().handler());
         byte[] result = code == null ? null : code.query(query);
         if (result == null) {

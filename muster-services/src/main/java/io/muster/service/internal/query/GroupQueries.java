@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,9 @@ public final class GroupQueries<S> {
     private static final Duration RETRY_AFTER = Duration.ofMillis(25);
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(250);
 
+    /** The size of the pool of the services, which also sends transient messages and answers management requests. */
+    private static final int POOL_THREADS = 32;
+
     private static final int CHUNK_BYTES = 256 << 10;
     private static final long KEPT_BYTES_MAX = 64 << 20;
     private static final Duration KEPT = Duration.ofSeconds(30);
@@ -53,6 +57,7 @@ public final class GroupQueries<S> {
     private final Host host;
     private final Map<String, GroupQuery<S, ?, ?>> served = new ConcurrentHashMap<>();
     private final AtomicInteger longPolls = new AtomicInteger();
+    private final Semaphore pooled;
     // Guarded by this object.
     private final Map<Long, Kept> kept = new LinkedHashMap<>();
     private long lastKept;
@@ -109,12 +114,14 @@ public final class GroupQueries<S> {
      * Creates the queries of the groups that share a request topic.
      *
      * @param longPollsMax the number of waiting callers beyond which further ones poll, so that all topics together
-     *     leave room among the {@linkplain Requests#OPEN_MAX open requests} of this node
+     *     leave room among the {@linkplain Requests#OPEN_MAX open requests} of this node. The queries of other
+     *     nodes get the same share of the pool of the services
      */
     public GroupQueries(MusterNode node, String topic, int longPollsMax, Replicas<S> replicas) {
         this.replicas = replicas;
         this.topic = topic;
         this.longPollsMax = longPollsMax;
+        this.pooled = new Semaphore(POOL_THREADS * longPollsMax / Requests.OPEN_MAX);
         this.node = node;
         this.host = node.host();
         // A late request for a result of an earlier process must find none.
@@ -128,8 +135,23 @@ public final class GroupQueries<S> {
             // A long poll would keep a thread of the bounded pool for its whole wait.
             Executor threads = request instanceof Ask ask && ask.waitMillis() > 0
                     ? task -> host.start("muster-query", task)
-                    : task -> host.system().execute("muster-query", task);
+                    : this::executeShort;
             return new CompletableFuture<byte[]>().completeAsync(() -> RESPONSES.encode(answer(request)), threads);
+        });
+    }
+
+    /** Runs a query on the pool while this topic's share lasts. A query may wait for a quorum, however short it is. */
+    private void executeShort(Runnable task) {
+        if (!pooled.tryAcquire()) {
+            host.start("muster-query", task);
+            return;
+        }
+        host.system().execute("muster-query", () -> {
+            try {
+                task.run();
+            } finally {
+                pooled.release();
+            }
         });
     }
 
