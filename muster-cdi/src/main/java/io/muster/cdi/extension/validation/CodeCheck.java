@@ -127,7 +127,7 @@ final class CodeCheck {
                             && step.use().name().equals("publish"));
             if (publishes) {
                 problems.warning(
-                        ClientCheck.MEMBERS_ONLY,
+                        1608,
                         table.where(write),
                         "publishes events, which only the observers on members get. On a client, observe EventsMissed"
                                 + " and read the bean again");

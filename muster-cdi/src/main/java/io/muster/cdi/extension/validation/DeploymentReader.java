@@ -110,7 +110,7 @@ public final class DeploymentReader {
         checkNames(beans);
         checkGroups(beans);
         if (client) {
-            beans.forEach(bean -> ClientCheck.check(bean, problems));
+            beans.forEach(this::checkClient);
         } else if (releases && reading.config().isPresent()) {
             beans.forEach(this::checkStandby);
         }
@@ -255,6 +255,35 @@ public final class DeploymentReader {
                     "is an @ApplyBatch that misses the writes which other nodes apply during a"
                             + " rollout. Add @Snapshot and @Restore methods, and rebuild your store in the"
                             + " latter");
+        }
+    }
+
+    /** Names the parts of a bean that need a replica, which a client lacks. */
+    private void checkClient(ReplicatedBean<?> bean) {
+        for (BeanMethod method : bean.methods()) {
+            if (method instanceof BeanMethod.ReadMethod read
+                    && read.arguments() == null
+                    && !read.id().isEmpty()) {
+                problems.error(
+                        1607,
+                        read.where(),
+                        "takes an argument that cannot be sent to another node, and a client sends every read to a"
+                                + " member. Pass values instead, or run this node as a member");
+            } else if (method instanceof BeanMethod.WriteMethod write && !write.forward()) {
+                problems.warning(
+                        1608,
+                        write.where(),
+                        "has forward = false, and a client never leads, so every call here fails with"
+                                + " NotLeaderException. Call it on the leader");
+            }
+        }
+        BatchHook hook = bean.batchHook();
+        if (hook != null) {
+            problems.warning(
+                    1608,
+                    hook.where(),
+                    "is an @ApplyBatch, which runs only on members. On a client, read the bean instead of a store"
+                            + " that this method fills");
         }
     }
 
