@@ -123,6 +123,11 @@ public final class RuntimeKeys {
             .component(MusterConfig::shutdownTimeout)
             .byDefault("10s")
             .describe("Time limit of a graceful shutdown.");
+    public static final ConfigKey<Duration> SHUTDOWN_AWAIT_QUORUM = KEYS.duration(
+                    "muster.shutdown.await-quorum", "0s", "24h")
+            .byDefault("0s")
+            .describe("How long a stopping voter keeps voting while the nodes that stay have no quorum without it."
+                    + " This time comes on top of `muster.shutdown.timeout`.");
 
     public static final ConfigKey<String> RELEASE = KEYS.text("muster.release")
             .byDefault("off")

@@ -7,6 +7,7 @@ import io.muster.apply.Envelope;
 import io.muster.auth.JwtException;
 import io.muster.auth.PeerAuthentication;
 import io.muster.config.ClusterKeys;
+import io.muster.config.PermanentMembers;
 import io.muster.discovery.Discovery;
 import io.muster.discovery.DiscoverySource;
 import io.muster.node.env.ContainerContext;
@@ -218,6 +219,9 @@ final class NodeNetwork {
         }
         named.add(config.node().id());
         TreeSet<String> members = new TreeSet<>(memberIds);
+        // Temporary members are not meant to be listed.
+        named.removeIf(PermanentMembers.of(config)::excludes);
+        members.removeIf(PermanentMembers.of(config)::excludes);
         boolean names = config.peers().list().stream().anyMatch(peer -> peer.id() != null);
         if (names && !members.isEmpty() && !named.equals(members)) {
             System.getLogger(NodeLogger.NAME)

@@ -213,9 +213,11 @@ final class NodeRuntime implements RunningNode {
         if (health.failure() == null) {
             // Waits for accepted calls, both local and forwarded.
             await(this::busy, drained);
-            // The removal has a deadline of its own.
+            // These two waits have deadlines of their own.
             long began = parts.environment().nanoTime();
-            temporaryMembers.leave();
+            if (!temporaryMembers.leave()) {
+                new QuorumHold(parts, stoppingPeers, host).await();
+            }
             deadline += parts.environment().nanoTime() - began;
         }
         stopThreads(deadline);

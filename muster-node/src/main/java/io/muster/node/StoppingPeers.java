@@ -1,12 +1,18 @@
 package io.muster.node;
 
+import io.muster.Host;
 import io.muster.Requests;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.SystemThreads;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -23,6 +29,8 @@ final class StoppingPeers {
      */
     private static final Duration PERIOD = Duration.ofMillis(250);
 
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+
     private final Requests requests;
     private final NodeEnvironment environment;
     private final Map<String, CompletableFuture<byte[]>> answers = new HashMap<>();
@@ -36,6 +44,27 @@ final class StoppingPeers {
         this.requests = requests;
         this.environment = environment;
         requests.serve(TOPIC, body -> CompletableFuture.completedFuture(new byte[stopping.getAsBoolean() ? 1 : 0]));
+    }
+
+    /** Asks peers whether they are stopping, and returns those that say so within a second. */
+    List<String> askNow(List<String> peers, Host host) throws InterruptedException {
+        Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
+        peers.forEach(peer -> asked.put(peer, ask(peer)));
+        List<String> stopping = new ArrayList<>();
+        for (Map.Entry<String, CompletableFuture<byte[]>> answer : asked.entrySet()) {
+            try {
+                if (host.await(answer.getValue(), ANSWER.multipliedBy(2)).length > 0) {
+                    stopping.add(answer.getKey());
+                }
+            } catch (ExecutionException | TimeoutException e) {
+                // The failure detector tells whether a silent peer is down.
+            }
+        }
+        return stopping;
+    }
+
+    private CompletableFuture<byte[]> ask(String peer) {
+        return SystemThreads.asSystem(() -> requests.send(peer, TOPIC, new byte[0], ANSWER));
     }
 
     /**
@@ -52,8 +81,7 @@ final class StoppingPeers {
         long now = environment.nanoTime();
         if (!open && now - askAt.computeIfAbsent(peer, first -> now + PERIOD.toNanos()) >= 0) {
             askAt.put(peer, now + PERIOD.toNanos());
-            answers.put(
-                    peer, SystemThreads.asSystem(() -> requests.send(peer, TOPIC, new byte[0], Duration.ofSeconds(1))));
+            answers.put(peer, ask(peer));
         }
         return false;
     }

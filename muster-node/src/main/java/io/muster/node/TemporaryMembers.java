@@ -137,10 +137,10 @@ final class TemporaryMembers {
         return parts.view().glance(group.handle().name(), group.driver().snapshot(), group.state(), host.nanoTime());
     }
 
-    /** Has this node removed from the cluster, if it is a temporary member. Called by the thread that stops it. */
-    void leave() {
+    /** Has this stopping node removed from the cluster if it is a temporary member, and returns whether it has left. */
+    boolean leave() {
         if (!PermanentMembers.isTemporary(parts.config())) {
-            return;
+            return false;
         }
         String self = parts.config().node().id();
         LocalGroup first = parts.table().commonGroups().getFirst();
@@ -177,6 +177,7 @@ final class TemporaryMembers {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+        return problem.isEmpty() || !isListed(self);
     }
 
     private boolean isListed(String self) {

@@ -70,7 +70,7 @@ class ScalingTest {
         awaitVoters(cluster, cluster.running());
     }
 
-    private static void stopTogether(PlacedCluster cluster, List<String> ids) {
+    private static void signal(PlacedCluster cluster, List<String> ids) {
         for (String id : ids) {
             MusterNode node = cluster.sim.node(id);
             node.host().start("signal", () -> {
@@ -78,6 +78,10 @@ class ScalingTest {
                 node.close();
             });
         }
+    }
+
+    private static void stopTogether(PlacedCluster cluster, List<String> ids) {
+        signal(cluster, ids);
         cluster.sim.runUntil("the end of " + ids, LIMIT, () -> ids.stream().noneMatch(cluster.sim::isRunning));
     }
 
@@ -184,6 +188,37 @@ class ScalingTest {
     }
 
     @Test
+    void ofTwoVotersThatStopOneWaitsForTheOthersReturn() {
+        try (PlacedCluster cluster =
+                new PlacedCluster(8, 3, 3, "muster.shutdown.await-quorum", "2m", "muster.shards", "2")) {
+            SimNodes sim = cluster.sim;
+            List<String> both = List.of("n1", "n3");
+            signal(cluster, both);
+            sim.runFor(Duration.ofSeconds(30));
+            List<String> down = both.stream().filter(id -> !sim.isRunning(id)).toList();
+            assertEquals(1, down.size());
+            assertEquals(1, cluster.ledgers("n2").get("l").add("item"));
+
+            sim.restart(down.getFirst());
+            sim.runUntil(
+                    "the second stop",
+                    Duration.ofSeconds(20),
+                    () -> cluster.running().size() == 2);
+
+            // The wait is bounded, and a cluster that stops as a whole does not wait.
+            signal(cluster, down);
+            sim.runFor(Duration.ofSeconds(110));
+            assertEquals(2, cluster.running().size());
+            sim.runUntil(
+                    "the end of the wait",
+                    Duration.ofSeconds(30),
+                    () -> cluster.running().size() == 1);
+            grow(cluster, both);
+            stopTogether(cluster, PERMANENT);
+        }
+    }
+
+    @Test
     void aRunningTemporaryMemberIsNotRemovedByHand() {
         try (PlacedCluster cluster = cluster(6, 4, false)) {
             grow(cluster, List.of("n4"));
@@ -203,6 +238,8 @@ class ScalingTest {
             awaitVoters(cluster, FIVE);
             sim.stop("n5");
             sim.node("n1").administration().remove("n5", LIMIT);
+            // For a short time, the leader would still send it the entry.
+            sim.runFor(Duration.ofSeconds(10));
             sim.restart("n5");
             sim.runFor(Duration.ofSeconds(30));
 

@@ -1,0 +1,87 @@
+package io.muster.node;
+
+import io.muster.Host;
+import io.muster.config.RuntimeKeys;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.loop.PublishedStatus;
+import io.muster.wire.NodeKey;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a stopping voter running while the nodes that stay need it for a quorum, for at most {@code
+ * muster.shutdown.await-quorum}.
+ *
+ * <p>A StatefulSet with the parallel policy stops a second pod at once if its template changes during a rollout. Of
+ * several stopping voters, those with the lower keys go first, so that they do not wait for each other.
+ */
+final class QuorumHold {
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    private final NodeComponents parts;
+    private final StoppingPeers peers;
+    private final Host host;
+    private final long self;
+
+    QuorumHold(NodeComponents parts, StoppingPeers peers, Host host) {
+        this.parts = parts;
+        this.peers = peers;
+        this.host = host;
+        this.self = NodeKey.of(parts.config().node().id());
+    }
+
+    /** Returns when no group needs this node, at the deadline, or at an interrupt. */
+    void await() {
+        Duration limit = parts.config().get(RuntimeKeys.SHUTDOWN_AWAIT_QUORUM);
+        long deadline = host.nanoTime() + limit.toNanos();
+        try {
+            for (boolean first = true; deadline - host.nanoTime() > 0 && isNeeded(); first = false) {
+                if (first) {
+                    LOG.log(
+                            Level.WARNING,
+                            () -> "MUSTER-0658 node " + parts.config().node().id() + " delays its stop by up to "
+                                    + limit.toSeconds()
+                                    + " s, because another voter is down and the rest have no quorum without it");
+                }
+                host.sleep(PAUSE);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isNeeded() throws InterruptedException {
+        if (parts.config().client() || parts.health().failure() != null) {
+            return false;
+        }
+        List<String> others = parts.knownMembers().members().entrySet().stream()
+                .filter(member -> member.getKey() != self)
+                .map(member -> member.getValue().id())
+                .toList();
+        Set<Long> stopping =
+                peers.askNow(others, host).stream().map(NodeKey::of).collect(Collectors.toSet());
+        return parts.groups().values().stream().anyMatch(group -> isNeeded(group, stopping));
+    }
+
+    private boolean isNeeded(LocalGroup group, Set<Long> stopping) {
+        PublishedStatus seen = group.driver().snapshot();
+        var voters = seen.status().membership().electorate().voters();
+        List<Long> reached = voters.keys().stream()
+                .filter(key -> key != self && parts.view().reached(seen, key))
+                .toList();
+        long staying = reached.stream()
+                .filter(key -> !stopping.contains(key) || key > self)
+                .count();
+        return voters.contains(self)
+                && !stopping.containsAll(reached)
+                && staying < voters.majority()
+                && reached.size() + 1 >= voters.majority();
+    }
+}
