@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Starts a cluster of the example on this machine: run.sh [nodes], three by default. Ctrl-C stops it cleanly.
 # HTTP ports are 8081, 8082, ...; cluster ports are 9993, 9994, ...; data is kept in target/cluster.
+# While it runs, "run.sh client" in another terminal adds a client, on the first free HTTP port from 8091.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(dirname "$here")
@@ -17,8 +18,8 @@ fail() {
 }
 
 case $nodes in
-    [1-9]) ;;
-    *) fail "the number of nodes must be between 1 and 9, not \"$nodes\"" ;;
+    [1-9] | client) ;;
+    *) fail "give a number of nodes between 1 and 9, or the word client, not \"$nodes\"" ;;
 esac
 
 . "$root/.ci/find-jdk.sh"
@@ -65,7 +66,11 @@ stop() {
     done
     kill -KILL "${pids[@]}" 2>/dev/null || true
     wait "${pids[@]}" 2>/dev/null || true
-    echo "Stopped. The data is kept in $data; the next start reuses it."
+    if [ "$nodes" = client ]; then
+        echo "Stopped."
+    else
+        echo "Stopped. The data is kept in $data; the next start reuses it."
+    fi
 }
 
 start_node() {
@@ -80,17 +85,42 @@ start_node() {
     set +m
 }
 
+# Waits until the node with the name $1, the HTTP port $2 and the process id $3 is ready.
 await_ready() {
-    local i deadline=$((SECONDS + 60))
-    for i in $(seq 1 "$nodes"); do
-        until http $((http_base + i)) /health/ready | grep '^HTTP/1.1 200' >/dev/null; do
-            kill -0 "${pids[$((i - 1))]}" 2>/dev/null \
-                || fail "node n$i exited; last lines of $data/n$i.log: $(echo; tail -n 15 "$data/n$i.log")"
-            [ $SECONDS -lt $deadline ] \
-                || fail "node n$i is not ready after 60 s; see $data/n$i.log, or http://127.0.0.1:$((http_base + i))/health/ready"
-            sleep 0.2
-        done
+    local deadline=$((SECONDS + 60))
+    until http "$2" /health/ready | grep '^HTTP/1.1 200' >/dev/null; do
+        kill -0 "$3" 2>/dev/null || fail "node $1 exited; last lines of $data/$1.log: $(echo; tail -n 15 "$data/$1.log")"
+        [ $SECONDS -lt $deadline ] \
+            || fail "node $1 is not ready after 60 s; see $data/$1.log, or http://127.0.0.1:$2/health/ready"
+        sleep 0.2
     done
+}
+
+# Runs a client of the running cluster until Ctrl-C. It builds nothing, because the members are using the jar.
+run_client() {
+    local i members= port=$((http_base + 11))
+    for i in $(seq 1 "$(cat "$data/nodes" 2>/dev/null || echo 0)"); do
+        port_taken $((http_base + i)) && members+=${members:+,}n$i=127.0.0.1:$((cluster_base + i))
+    done
+    [ -n "$members" ] || fail "no cluster is running: start one with run.sh in another terminal"
+    while port_taken "$port"; do port=$((port + 1)); done
+    set -m
+    "$java" -Xmx256m -XX:+UseSerialGC -Dserver.port="$port" -Dmuster.role=client -Dmuster.peers="$members" \
+        -Dmuster.auth.secret-file="$data/secret" -jar "$jar" </dev/null >"$data/client-$port.log" 2>&1 &
+    pids+=($!)
+    set +m
+    await_ready "client-$port" "$port" "${pids[0]}"
+    cat <<TXT
+Ready:
+  client  http://127.0.0.1:$port  log $data/client-$port.log  pid ${pids[0]}
+
+It has no data directory and no vote. Try:
+  curl -X POST 'http://127.0.0.1:$port/counters/visits/add?delta=1'
+  curl http://127.0.0.1:8081/counters/visits
+
+Press Ctrl-C to stop.
+TXT
+    wait "${pids[0]}"
 }
 
 leader() {
@@ -101,6 +131,14 @@ leader() {
     done
     echo none
 }
+
+trap stop EXIT
+trap 'exit 130' INT
+trap 'exit 143' TERM
+if [ "$nodes" = client ]; then
+    run_client
+    exit
+fi
 
 build
 for i in $(seq 1 "$nodes"); do
@@ -122,14 +160,13 @@ if [ "$nodes" -gt 1 ]; then
     peers=$(for i in $(seq 1 "$nodes"); do printf '%sn%d=127.0.0.1:%d' "${sep:-}" "$i" $((cluster_base + i)); sep=,; done)
 fi
 
-trap stop EXIT
-trap 'exit 130' INT
-trap 'exit 143' TERM
 echo "Starting $nodes node(s) ..."
 for i in $(seq 1 "$nodes"); do
     start_node "$i"
 done
-await_ready
+for i in $(seq 1 "$nodes"); do
+    await_ready "n$i" $((http_base + i)) "${pids[$((i - 1))]}"
+done
 
 echo "Ready:"
 for i in $(seq 1 "$nodes"); do
@@ -152,6 +189,9 @@ Try:
   curl http://127.0.0.1:$last/singletons/pulse
   curl http://127.0.0.1:$last/schedules/latest/records
   $root/muster-cli/muster members --url 127.0.0.1:8081 --token-file $data/token
+
+Add a client, which has no disk and no vote, in another terminal:
+  $here/run.sh client
 
 See the data of a bean, here or in the dashboard's tab Beans:
   curl -H 'Content-Type: application/json' -d '{"balance":100}' http://127.0.0.1:8081/bank/accounts/ann
