@@ -26,7 +26,14 @@ final class ExampleNodes {
     private ExampleNodes() {}
 
     /** For {@link ProcessCluster}, with options of the tests. Another JVM may run tests at the same time. */
-    static synchronized List<String> command(String... options) {
+    static List<String> command(String... options) {
+        List<String> all = new ArrayList<>(quickOptions());
+        all.addAll(List.of(options));
+        return ProcessCluster.javaJar(JAR, all.toArray(String[]::new));
+    }
+
+    /** Returns the options with which a JVM starts the example's jar quickly. */
+    static synchronized List<String> quickOptions() {
         try (FileChannel file = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // given back when the file is closed
             file.lock();
@@ -40,8 +47,7 @@ final class ExampleNodes {
         List<String> all = new ArrayList<>(List.of(QUICK, "-XX:SharedArchiveFile=" + ARCHIVE.toAbsolutePath()));
         // most of what a start runs it runs only then
         all.addAll(List.of("-XX:CompileThresholdScaling=5", "-XX:MetaspaceSize=128m"));
-        all.addAll(List.of(options));
-        return ProcessCluster.javaJar(JAR, all.toArray(String[]::new));
+        return all;
     }
 
     private static void writeArchive() throws IOException {
