@@ -193,7 +193,8 @@ public final class Services implements AutoCloseable {
     }
 
     /**
-     * Starts the services' threads, without waiting for a leader. A witness runs no service. A client can call the services, and runs none of their work.
+     * Starts the services' threads, without waiting for a leader. A witness runs no service. A client can call the
+     * services, and runs none of their work.
      *
      * @param running the node that was started with {@link #handlers}
      * @throws IllegalStateException if a node is already attached

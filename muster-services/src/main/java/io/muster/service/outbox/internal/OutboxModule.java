@@ -28,7 +28,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Assembles the outbox of one node. It has no group, and is idle until the node has a database. A client only writes rows. */
+/**
+ * Assembles the outbox of one node. It has no group, and is idle until the node has a database. A client only writes
+ * rows.
+ */
 public final class OutboxModule implements ServiceModule, ProblemSource {
     private static final String SINGLETON = "muster-outbox";
     private static final String RELAY = "the relay of the outbox";

@@ -28,7 +28,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. A client has no drivers. */
+/**
+ * The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. A client has
+ * no drivers.
+ */
 public final class ShardModule implements ServiceModule, ProblemSource {
     private final ShardLayout layout;
     private final Stalls stalls;

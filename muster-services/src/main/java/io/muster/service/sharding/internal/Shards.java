@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's access to all shards. No other class reads a replica or subscribes to one. Writes work from any node;
- * on a client, and where a shard is placed on other nodes, only {@link ShardQueries} can read it. This class is thread-safe.
+ * on a client, and where a shard is placed on other nodes, only {@link ShardQueries} can read it. This class is
+ * thread-safe.
  */
 final class Shards {
     private static final Duration POLL = Duration.ofMillis(20);
