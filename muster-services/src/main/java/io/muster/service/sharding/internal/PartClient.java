@@ -56,9 +56,17 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         shards.verify(shardGroup, options().timeout());
     }
 
+    private void awaitReadable(ShardId shard) {
+        if (node().config().client()) {
+            // With too many shards in its configuration, it would wait for a leader that never comes.
+            verify(shard.group());
+        }
+        shards.awaitReplay(shard, options().timeout());
+    }
+
     /** Throws {@link OverloadedException} if a shard has no room for new work, even after eviction. */
     public void checkRoom(ShardId shard, long bytes) {
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         if (!shards.hasRoom(shard, bytes, options().timeout())) {
             throw new OverloadedException(
                     shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", Driver.IDLE, null);
@@ -67,7 +75,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Returns what a shard holds, wherever it is. Below command level 4 it has only the size of a local replica. */
     public ShardUsage usage(ShardId shard, Consistency level) {
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         return shards.usages().read(shard, level);
     }
 
@@ -78,13 +86,13 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Returns a command level that a shard has reached. It is exact up to level 2, and 1 if it is not known. */
     public int level(ShardId shard) {
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         return shards.level(shard, 2);
     }
 
     /** Returns whether a shard is known to have a command level, without waiting for an upgrade. */
     public boolean hasLevel(ShardId shard, int level) {
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         return shards.level(shard, level) >= level;
     }
 
@@ -96,7 +104,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Like {@link #awaitLevel2}, for any level. */
     public boolean awaitLevel(ShardId shard, int level) {
         verify(shard.group());
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         return shards.awaitLevel(shard, level);
     }
 
@@ -161,7 +169,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Runs a query wherever the shard is. From a node without a replica, {@code LOCAL} reads the leader's. */
     public <A, T> @Nullable T read(ShardId shard, Consistency level, ShardQuery<A, T> query, A argument) {
         verify(shard.group());
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         return shards.queries()
                 .read(shard, level, query, argument, node().config().calls().readTimeout());
     }
@@ -175,7 +183,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Runs a short query on this node's replica. It fails where the shard is placed on other nodes. */
     public <T extends @Nullable Object> T read(ShardId shard, Consistency level, Function<P, T> query) {
         verify(shard.group());
-        shards.awaitReplay(shard, options().timeout());
+        awaitReadable(shard);
         return shards.read(shard, level, state -> query.apply(state.logic(part)));
     }
 
