@@ -18,6 +18,8 @@ final class ConcurrencyLimit {
     private static final Duration HOLDING_EVIDENCE = Duration.ofSeconds(1);
 
     private static final Duration HOLDING_MEMORY = Duration.ofMinutes(10);
+    /** So few blocked attempts hardly fill a pool, and a lasting limit derived from them could stop the activity. */
+    private static final int HOLDERS_MIN = 4;
 
     private final int initial;
     private final int processors;
@@ -29,6 +31,8 @@ final class ConcurrencyLimit {
     private long changedAt;
     /** Since when the pool has been exhausted although no attempt is in a call, or null. */
     private @Nullable Long unexplainedSince;
+    /** The most attempts that were blocked elsewhere since then. Their number falls if other code has the pool. */
+    private int mostBlocked;
     /** When the attempts were last found to hold connections outside calls, or null. */
     private @Nullable Long holdingAt;
     /** The limit that leaves a part of the pool free while they do. */
@@ -96,14 +100,15 @@ final class ConcurrencyLimit {
     private void detectHolding(Sample sample, int inCallOnNode, long now) {
         int blocked = sample.settled - sample.awaitingPool;
         boolean unexplained = sample.awaitingPool > 0 && inCallOnNode == 0;
+        mostBlocked = unexplained ? Math.max(mostBlocked, blocked) : 0;
         if (!unexplained) {
             unexplainedSince = null;
         } else if (unexplainedSince == null) {
             unexplainedSince = now;
         } else if (now - unexplainedSince >= HOLDING_EVIDENCE.toNanos()) {
             // If all attempts wait, the database is absent or other code has the connections.
-            holdingAt = blocked > 0 ? Long.valueOf(now) : null;
-            holdingLimit = Math.max(1, blocked * 3 / 4);
+            holdingAt = blocked > 0 && mostBlocked >= HOLDERS_MIN ? Long.valueOf(now) : null;
+            holdingLimit = mostBlocked * 3 / 4;
         }
         if (holdingAt != null && now - holdingAt >= HOLDING_MEMORY.toNanos()) {
             holdingAt = null;

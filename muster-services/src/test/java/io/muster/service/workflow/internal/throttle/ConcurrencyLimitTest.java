@@ -63,6 +63,25 @@ class ConcurrencyLimitTest {
     }
 
     @Test
+    void oneLongAttemptBesideAWaitForThePoolHoldsNothingBack() {
+        after(50, new Sample(2, 1, 0, 2), false);
+        assertEquals(1, after(1000, new Sample(2, 1, 0, 2), false));
+        assertEquals(2, after(1000, new Sample(1, 0, 0, 1), true));
+    }
+
+    @Test
+    void attemptsThatEndWhileOtherCodeHasThePoolDoNotLowerTheLastingLimit() {
+        assertEquals(200, after(50, new Sample(100, 0, 0, 100), true));
+        after(50, new Sample(200, 8, 0, 200), true);
+        after(1000, new Sample(200, 100, 0, 200), true);
+        int value = after(1000, new Sample(200, 199, 0, 200), true);
+        for (int second = 0; second < 20; second++) {
+            value = after(1000, new Sample(value, 0, 0, value), true);
+        }
+        assertEquals(144, value);
+    }
+
+    @Test
     void neitherABriefWaitNorAnOutageHoldsBlockedAttemptsBack() {
         assertEquals(16, after(50, new Sample(8, 0, 0, 8), true));
         assertEquals(7, after(50, new Sample(16, 6, 0, 16), true));
