@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.MembershipException;
@@ -188,13 +189,10 @@ final class ShardMover {
             boolean mayHold = group.driver().placement().placed()
                     && (report.leader() == 0 || report.members().member(key) != null);
             // A removed node can only return empty, and its replica may be the one that the shard waits for.
-            if (mayHold
-                    && parts.view()
-                                    .glance(name, group.driver().snapshot(), group.state(), now())
-                                    .leaderId()
-                            == null) {
+            if (mayHold && lacksQuorum(name, group)) {
                 throw impossible(
-                        "MUSTER-0937", name + " has no leader and may need '" + id + "': start it with its data");
+                        "MUSTER-0937",
+                        name + " has no leader with a majority and may need '" + id + "': start it with its data");
             }
         });
         long held = parts.table().staticGroups().values().stream()
@@ -209,6 +207,12 @@ final class ShardMover {
                     "node '" + id + "' is running and holds " + held + " shards: drain it first (muster placement"
                             + " drain), and remove it when it holds none");
         }
+    }
+
+    /** The last report may still name a leader that has lost its majority since. */
+    private boolean lacksQuorum(String name, LocalGroup shard) {
+        ClusterStatus seen = parts.view().glance(name, shard.driver().snapshot(), shard.state(), now());
+        return seen.leaderId() == null || seen.inMinority();
     }
 
     private long now() {
