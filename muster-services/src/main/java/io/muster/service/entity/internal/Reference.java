@@ -156,7 +156,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         if (method == null) {
             throw misuse(called.getName() + " of " + address + " cannot be called: add @Rpc to it");
         }
-        return new Recorded(method, method.encodeArguments(arguments == null ? new Object[0] : arguments));
+        service.registry().waiting().builds().announce();
+return new Recorded(method, method.encodeArguments(arguments == null ? new Object[0] : arguments));
     }
 
     private static ServiceException misuse(String text) {

@@ -1,5 +1,8 @@
 package io.muster.service.internal.builds;
 
+import io.muster.CallInterruptedException;
+import io.muster.NoQuorumException;
+import java.util.concurrent.atomic.AtomicLong;
 import io.muster.Host;
 import io.muster.Member;
 import io.muster.MusterNode;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the application's values, and refuses those that a newer build has written and this one cannot read whole.
  * The nodes exchange their {@link BuildHistory} outside the log, so no command depends on it. An instance that is not
- * started refuses nothing. A client reads the members' history and adds nothing to it. This class is thread-safe.
+ * started refuses nothing. A client's build counts like a member's, so a member drops no field that a client has written. This class is thread-safe.
  */
 public final class Builds {
 
@@ -33,7 +36,8 @@ public final class Builds {
     private static final Duration ASK = Duration.ofSeconds(1);
     private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
     private static final Duration PULL_EVERY = Duration.ofMinutes(1);
-    private static final int DOUBTS_MAX = 1000;
+    private static final Duration RETRY_AFTER = Duration.ofMillis(25);
+private static final int DOUBTS_MAX = 1000;
 
     /** No node has this, so work that needs it is tried again where it is. */
     private static final Definition MORE_ANSWERS = new Definition(0, "answers of the members", 0, List.of());
@@ -51,6 +55,10 @@ public final class Builds {
     private volatile @Nullable Started started;
     private volatile long nextPull;
     private int pulls;
+/** The revision that includes all own definitions, and the latest one that a client has told a member. */
+private final AtomicLong defined = new AtomicLong();
+
+private final AtomicLong announced = new AtomicLong();
 
     private record Started(MusterNode node, HistoryFile file, Driver driver, long since) {}
 
@@ -94,8 +102,47 @@ public final class Builds {
         Started now = started;
         long code = now == null ? 0 : CodeSources.hash(source);
         if (now != null && code != 0 && history.addOwn(definition.in(code), now.since())) {
+defined.accumulateAndGet(history.revision(), Math::max);
             now.driver().wake();
         }
+    }
+
+    /**
+     * Makes a client wait until the members that it reaches know its definitions. Call this before writing a value: the
+     * client may be gone when a member reads that value and asks who has its fields.
+     *
+     * @throws NoQuorumException if no member has answered within {@code muster.write.timeout}
+     */
+    public void announce() {
+        Started now = started;
+        long needed = defined.get();
+        if (now == null || !now.node().config().client() || announced.get() >= needed) {
+            return;
+        }
+        MusterNode node = now.node();
+        long deadline = Waits.deadline(node.host(), node.config().calls().writeTimeout());
+        try {
+            while (!tellMembers(now)) {
+                if (!Waits.left(node.host(), deadline).isPositive()) {
+                    throw new NoQuorumException(
+                            "this client has reached no member", node.config().timing().electionTimeout(), null);
+                }
+                node.host().sleep(RETRY_AFTER);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a member", null);
+        }
+    }
+
+    /** Sends the history to all members, and returns whether one has taken it. That member tells the others. */
+    private boolean tellMembers(Started now) throws InterruptedException {
+        long revision = history.revision();
+        CompletableFuture<?>[] answers = others(now.node()).stream()
+                .map(member -> exchange(now, member))
+                .toArray(CompletableFuture<?>[]::new);
+        Waits.done(now.node().host(), CompletableFuture.allOf(answers), ASK);
+        return announced.get() >= revision;
     }
 
     /** Returns whether this node has what some work needs. */
@@ -203,7 +250,7 @@ public final class Builds {
                 .toList();
     }
 
-    /** Reads the history of one member after the other. */
+    /** Exchanges a client's history with one member after the other. */
     private Duration pull(Started now) {
         Host host = now.node().host();
         if (history.revision() > 0 && !Waits.left(host, nextPull).isPositive()) {
@@ -237,14 +284,14 @@ public final class Builds {
     /** Sends this node's history, and merges the member's. A member with an earlier version of Muster has none. */
     private CompletableFuture<?> exchange(Started now, String member) {
         long revision = history.revision();
-        byte[] own = HistoryFile.CODEC.encode(
-                now.node().config().client() ? new BuildHistory.Entries(List.of()) : history.entries());
+        byte[] own = HistoryFile.CODEC.encode(history.entries());
         return now.node().host().system().withCallbacks(() -> now.node()
                 .requests()
                 .send(member, TOPIC, own, ASK)
                 .handle((body, failure) -> {
                     if (failure == null) {
                         merge(now, body);
+announced.accumulateAndGet(revision, Math::max);
                     } else if (!isNotServed(failure)) {
                         throw new CompletionException(failure);
                     }

@@ -78,6 +78,11 @@ public final class Payloads {
         this.builds = builds;
     }
 
+/** See {@link Builds#announce}. */
+void announce() {
+builds.announce();
+}
+
     /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
     synchronized TypeCodec<Object> codec(Type type, String where) {
         refuse(codecs.problems(type, where));
@@ -170,6 +175,7 @@ public final class Payloads {
     Bytes typed(String what, Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         Bytes encoded = encode(what, () -> signalCodec(type).encode(value));
+announce();
         return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded, SignalTypes.formerName(type), null)));
     }
 

@@ -1,5 +1,10 @@
 package io.muster.service.internal.builds;
 
+import io.muster.service.job.JobOptions;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.MusterConfig;
+import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.MusterNode;
@@ -26,7 +31,7 @@ class ClientBuildsTest {
     }
 
     @Test
-    void aClientLearnsOfNewerMembersAndMembersIgnoreANewerClient() {
+    void aClientAndTheMembersLearnOfEachOthersBuilds() {
         try (SimNodes sim = SimNodes.builder(1)
                 .nodes(2)
                 .founders(1)
@@ -40,9 +45,67 @@ class ClientBuildsTest {
                 .start()) {
             deploy(sim, "n1", 1);
             deploy(sim, "n2", 2);
-            assertEquals(List.of(), outdated());
+            assertEquals(List.of("n1"), outdated());
             deploy(sim, "n1", 3);
             assertEquals(List.of("n2"), outdated());
+        }
+    }
+
+    static final class First {
+        record Mail(String to) {}
+
+        final List<Mail> sent = new ArrayList<>();
+
+        void send(Mail mail) {
+            sent.add(mail);
+        }
+    }
+
+    static final class Second {
+        record Mail(String to, String copy) {}
+
+        final List<Mail> sent = new ArrayList<>();
+
+        void send(Mail mail) {
+            sent.add(mail);
+        }
+    }
+
+    @Test
+    void aJobWithAFieldOfAShortLivedClientWaitsForTheMembersDeployment() {
+        Map<String, String> keys = Map.of("muster.shards", "1");
+        MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
+        Map<String, Services> nodes = new TreeMap<>();
+        First first = new First();
+        Second second = new Second();
+        Map<String, Object> code = new TreeMap<>(Map.of("n1", first, "n2", second));
+        try (SimNodes sim = SimNodes.builder(1)
+                .nodes(2)
+                .founders(1)
+                .property("muster.shards", "1")
+                .properties(id -> id.equals("n2") ? Map.of("muster.role", "client") : Map.of())
+                .groups(id -> {
+                    nodes.put(id, Services.prepare(config, List.of(Service.WORKFLOWS)));
+                    return nodes.get(id).handlers();
+                })
+                .onStart(node -> {
+                    String name = ClientIds.nameOf(node.id());
+                    nodes.get(name).attach(node);
+                    nodes.get(name).jobs().register(code.get(name), "send", JobOptions.DEFAULT.withName("mail"));
+                })
+                .start()) {
+            sim.runFor(Duration.ofSeconds(5));
+            sim.restart("n2");
+            Second.Mail mail = new Second.Mail("ann", "boss");
+            nodes.get("n2").jobs().enqueue(Second::send, mail);
+            sim.crash("n2");
+            sim.runFor(Duration.ofSeconds(30));
+            assertEquals(List.of(), first.sent);
+
+            code.put("n1", second);
+            sim.restart("n1");
+            sim.runUntil("the job", Duration.ofMinutes(1), () -> !second.sent.isEmpty());
+            assertEquals(List.of(mail), second.sent);
         }
     }
 }
