@@ -90,9 +90,9 @@ final class Element<T> {
 
     Bytes encode(T value) {
         Objects.requireNonNull(value, "a replicated collection holds no null");
-if (mayChange) {
-builds.announce();
-}
+        if (mayChange) {
+            builds.announce();
+        }
         return UserValues.encode(
                 () -> codec.encode(value), name, BYTES_MAX, "a key or value of a collection may have 1 MiB");
     }

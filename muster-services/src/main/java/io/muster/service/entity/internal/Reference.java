@@ -157,7 +157,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             throw misuse(called.getName() + " of " + address + " cannot be called: add @Rpc to it");
         }
         service.registry().waiting().builds().announce();
-return new Recorded(method, method.encodeArguments(arguments == null ? new Object[0] : arguments));
+        return new Recorded(method, method.encodeArguments(arguments == null ? new Object[0] : arguments));
     }
 
     private static ServiceException misuse(String text) {

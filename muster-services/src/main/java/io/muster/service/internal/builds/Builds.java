@@ -1,11 +1,10 @@
 package io.muster.service.internal.builds;
 
 import io.muster.CallInterruptedException;
-import io.muster.NoQuorumException;
-import java.util.concurrent.atomic.AtomicLong;
 import io.muster.Host;
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.NoQuorumException;
 import io.muster.RequestException;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ public final class Builds {
     private static final Duration ASK_AGAIN = Duration.ofSeconds(5);
     private static final Duration PULL_EVERY = Duration.ofMinutes(1);
     private static final Duration RETRY_AFTER = Duration.ofMillis(25);
-private static final int DOUBTS_MAX = 1000;
+    private static final int DOUBTS_MAX = 1000;
 
     /** No node has this, so work that needs it is tried again where it is. */
     private static final Definition MORE_ANSWERS = new Definition(0, "answers of the members", 0, List.of());
@@ -55,10 +55,10 @@ private static final int DOUBTS_MAX = 1000;
     private volatile @Nullable Started started;
     private volatile long nextPull;
     private int pulls;
-/** The revision that includes all own definitions, and the latest one that a client has told a member. */
-private final AtomicLong defined = new AtomicLong();
+    /** The revision that includes all own definitions, and the latest one that a client has told a member. */
+    private final AtomicLong defined = new AtomicLong();
 
-private final AtomicLong announced = new AtomicLong();
+    private final AtomicLong announced = new AtomicLong();
 
     private record Started(MusterNode node, HistoryFile file, Driver driver, long since) {}
 
@@ -102,7 +102,7 @@ private final AtomicLong announced = new AtomicLong();
         Started now = started;
         long code = now == null ? 0 : CodeSources.hash(source);
         if (now != null && code != 0 && history.addOwn(definition.in(code), now.since())) {
-defined.accumulateAndGet(history.revision(), Math::max);
+            defined.accumulateAndGet(history.revision(), Math::max);
             now.driver().wake();
         }
     }
@@ -125,7 +125,9 @@ defined.accumulateAndGet(history.revision(), Math::max);
             while (!tellMembers(now)) {
                 if (!Waits.left(node.host(), deadline).isPositive()) {
                     throw new NoQuorumException(
-                            "this client has reached no member", node.config().timing().electionTimeout(), null);
+                            "this client has reached no member",
+                            node.config().timing().electionTimeout(),
+                            null);
                 }
                 node.host().sleep(RETRY_AFTER);
             }
@@ -138,9 +140,8 @@ defined.accumulateAndGet(history.revision(), Math::max);
     /** Sends the history to all members, and returns whether one has taken it. That member tells the others. */
     private boolean tellMembers(Started now) throws InterruptedException {
         long revision = history.revision();
-        CompletableFuture<?>[] answers = others(now.node()).stream()
-                .map(member -> exchange(now, member))
-                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] answers =
+                others(now.node()).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new);
         Waits.done(now.node().host(), CompletableFuture.allOf(answers), ASK);
         return announced.get() >= revision;
     }
@@ -291,7 +292,7 @@ defined.accumulateAndGet(history.revision(), Math::max);
                 .handle((body, failure) -> {
                     if (failure == null) {
                         merge(now, body);
-announced.accumulateAndGet(revision, Math::max);
+                        announced.accumulateAndGet(revision, Math::max);
                     } else if (!isNotServed(failure)) {
                         throw new CompletionException(failure);
                     }

@@ -59,7 +59,7 @@ public record MessageType<T>(String name, TypeCodec<T> codec, Builds builds) {
 
     private Bytes encode(T message, Function<T, byte[]> encoder) {
         Objects.requireNonNull(message, "a message cannot be null");
-builds.announce();
+        builds.announce();
         return UserValues.encode(() -> encoder.apply(message), name, BYTES_MAX, "a message may have 256 KiB");
     }
 

@@ -78,10 +78,10 @@ public final class Payloads {
         this.builds = builds;
     }
 
-/** See {@link Builds#announce}. */
-void announce() {
-builds.announce();
-}
+    /** See {@link Builds#announce}. */
+    void announce() {
+        builds.announce();
+    }
 
     /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
     synchronized TypeCodec<Object> codec(Type type, String where) {
@@ -175,7 +175,7 @@ builds.announce();
     Bytes typed(String what, Object value) {
         Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
         Bytes encoded = encode(what, () -> signalCodec(type).encode(value));
-announce();
+        announce();
         return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded, SignalTypes.formerName(type), null)));
     }
 

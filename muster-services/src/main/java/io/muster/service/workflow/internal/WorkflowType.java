@@ -179,7 +179,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
     }
 
     Bytes encodeInput(@Nullable Object value) {
-catalog.payloads().announce();
+        catalog.payloads().announce();
         return Payloads.encode("the input of workflow '" + name() + "'", () -> input.encode(value));
     }
 

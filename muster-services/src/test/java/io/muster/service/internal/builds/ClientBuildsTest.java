@@ -1,17 +1,17 @@
 package io.muster.service.internal.builds;
 
-import io.muster.service.job.JobOptions;
-import io.muster.service.Service;
-import io.muster.service.Services;
-import io.muster.MusterConfig;
-import java.util.ArrayList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.config.ClientIds;
+import io.muster.service.Service;
+import io.muster.service.Services;
+import io.muster.service.job.JobOptions;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
