@@ -211,6 +211,9 @@ public final class Services implements AutoCloseable {
             sql.start(running.host());
             stalls.start(running);
             shardsAnd(modules.values()).forEach(module -> module.start(running));
+            if (shards != null && modules.containsKey(Service.OUTBOX)) {
+                shards.deletions().enable();
+            }
         }
         node = running;
         if (client) {

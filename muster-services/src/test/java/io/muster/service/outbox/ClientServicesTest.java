@@ -228,6 +228,8 @@ class ClientServicesTest {
     @Test
     void aClientWaitsForTheLevelOfAShardThatItDoesNotReach() {
         client.entities().messages(StoredMessage.State.DEAD, "", 1);
+        // This tells the members of the client's build, and asks no shard for its level.
+        client.topics().durable("warm", String.class).publish("up");
         sim.partition(CLIENT);
         MusterException refusal = assertThrows(ReadTimeoutException.class, () -> mail().enqueue("lost"));
         assertEquals(List.of(Outcome.DEFINITE, true), List.of(refusal.outcome(), refusal.retryable()));

@@ -59,6 +59,35 @@ class OutboxKeysTest extends OutboxFixture {
     }
 
     @Test
+    void aRestoredRowWhoseExecutionWasDeletedBecomesADeadLetter() throws SQLException {
+        open();
+        writer().enqueue(mail(), "deleted", "deleted", StartOptions.DEFAULT);
+        execute("create table backup as select * from muster_outbox");
+        pass(75);
+        mail().handle("deleted").delete();
+
+        execute("insert into muster_outbox select * from backup");
+        pass(15);
+        assertEquals(List.of("deleted"), mails);
+        assertEquals(1, dead().size());
+        assertTrue(dead().toString().contains("MUSTER-0925 an execution with this key was deleted"), dead()::toString);
+
+        services()
+                .outbox()
+                .retry(services().outbox().deadLetters("", 1).getFirst().id());
+        pass(5);
+        assertEquals(List.of("deleted", "deleted"), mails);
+
+        // A new row with that key is no repetition.
+        mail().handle("deleted").delete();
+        ConnectionOutbox writer = writer();
+        writer.enqueue(mail(), "deleted", "again", StartOptions.DEFAULT);
+        writer.commit();
+        pass(10);
+        assertEquals(List.of("deleted", "deleted", "again"), mails);
+    }
+
+    @Test
     void rowsThatARestoreOfTheDatabaseBringsBackTakeEffectOnce() throws SQLException {
         open();
         mail().enqueue("earlier", "earlier", StartOptions.DEFAULT);

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the application's values, and refuses those that a newer build has written and this one cannot read whole.
  * The nodes exchange their {@link BuildHistory} outside the log, so no command depends on it. An instance that is not
- * started refuses nothing. A client's build counts like a member's, so a member drops no field that a client has written. This class is thread-safe.
+ * started refuses nothing. A client's build counts like a member's, so a member drops no field that a client has
+ * written. This class is thread-safe.
  */
 public final class Builds {
 

@@ -52,9 +52,25 @@ final class KeyReleases {
 
     /** Notes a start that this node has delivered and deleted, while no other attempt was in doubt. */
     synchronized void add(Row row, Starts.Created execution) {
-        if (execution.refusesRepetitionFor().compareTo(window) >= 0 && pending.size() < PENDING_MAX) {
+        if (row.keyNumber() == 0
+                && execution.refusesRepetitionFor().compareTo(window) >= 0
+                && pending.size() < PENDING_MAX) {
             pending.add(new Pending(execution, row.idempotencyKey(), Waits.deadline(host, CHECK_AFTER)));
         }
+    }
+
+    /**
+     * Returns whether a start may have been delivered before, although neither its key nor its execution would refuse
+     * it now. A row that an operator has retried is sent in any case.
+     */
+    boolean mayRepeatDeleted(Row row, Effect.Start start) {
+        // Half the delay of a release allows for the difference between clocks.
+        if (row.keyNumber() > 0 || host.clock().millis() - row.created() < CHECK_AFTER.toMillis() / 2) {
+            return false;
+        }
+        String type = start.start().type();
+        ShardId shard = shards.get().locate(ShardId.DEFAULT_GROUP, type, start.key());
+        return shards.get().deletions().isUnguarded(shard, type, start.key(), row.idempotencyKey());
     }
 
     /** Removes a batch of the keys that are due, and returns the time until the next call. */

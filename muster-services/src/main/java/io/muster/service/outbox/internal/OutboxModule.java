@@ -94,8 +94,8 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         OutboxTable table = new OutboxTable(connections, cluster, host);
         KeyReleases releases = new KeyReleases(node, clients, shards);
         Driver releaser = Driver.forUserCode(host, "muster-outbox-keys");
-        Relay relay =
-                new Relay(node, table, new TargetOrder(connections, cluster), new Sender(clients, table), releases);
+        Relay relay = new Relay(
+                node, table, new TargetOrder(connections, cluster), new Sender(clients, table, releases), releases);
         boolean client = node.config().client();
         Workers workers = new Workers(
                 host,

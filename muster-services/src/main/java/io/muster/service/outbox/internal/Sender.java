@@ -21,6 +21,7 @@ final class Sender {
 
     private final Clients clients;
     private final OutboxTable table;
+    private final KeyReleases releases;
 
     /** How an attempt has ended. */
     enum Verdict {
@@ -48,7 +49,8 @@ final class Sender {
         }
     }
 
-    Sender(Clients clients, OutboxTable table) {
+    Sender(Clients clients, OutboxTable table, KeyReleases releases) {
+        this.releases = releases;
         this.clients = clients;
         this.table = table;
     }
@@ -80,7 +82,14 @@ final class Sender {
         String once = row.idempotencyKey();
         switch (effect) {
             case Effect.Start it -> {
-                return new Result(Verdict.DONE, "", workflows().starts().start(it.start(), it.key(), once));
+                Starts starts = workflows().starts();
+                if (starts.mayReleaseKey(it.start()) && releases.mayRepeatDeleted(row, it)) {
+                    return new Result(
+                            Verdict.REFUSED,
+                            "MUSTER-0925 an execution with this key was deleted, and this row may have started it"
+                                    + " before the database was restored: drop the row if so, and otherwise retry it");
+                }
+                return new Result(Verdict.DONE, "", starts.start(it.start(), it.key(), once));
             }
             case Effect.Tell it -> clients.entities().get().deliver(it.tell(), once);
             case Effect.Signal it -> {

@@ -201,4 +201,9 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.<T>await(
                 shard, new ShardState.ForCallers(part.name(), key), limit, state -> query.apply(state.logic(part)));
     }
+
+    /** Returns the record of deleted executions. */
+    public DeletionMarks deletions() {
+        return shards.deletions();
+    }
 }

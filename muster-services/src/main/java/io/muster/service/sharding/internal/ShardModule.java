@@ -229,4 +229,9 @@ public final class ShardModule implements ServiceModule, ProblemSource {
     public WaitingWork waiting() {
         return stalls.waiting();
     }
+
+    /** Returns the record of deleted executions. */
+    public DeletionMarks deletions() {
+        return started().shards().deletions();
+    }
 }

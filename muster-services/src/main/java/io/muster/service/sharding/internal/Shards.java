@@ -48,6 +48,7 @@ final class Shards {
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
 
     private final MusterNode node;
+    private final DeletionMarks deletions = new DeletionMarks(this);
     private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
     private final Map<ShardId, Integer> knownLevels = new ConcurrentHashMap<>();
     private final ShardLayout layout;
@@ -425,5 +426,9 @@ final class Shards {
         } catch (MusterException unreadable) {
             return 0;
         }
+    }
+
+    DeletionMarks deletions() {
+        return deletions;
     }
 }

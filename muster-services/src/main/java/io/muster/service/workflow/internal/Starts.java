@@ -123,10 +123,7 @@ public final class Starts {
         try {
             WorkflowEngine.Launched launched = start(type, key, stored.input(), launch);
             // The window of an execution that existed before may be almost over.
-            if (launched.created()
-                    && !launch.generatedKey()
-                    && stored.options().ifClosed() == StartOptions.IfClosed.KEEP
-                    && (type.job() || engine.leavesReceipts())) {
+            if (launched.created() && mayReleaseKey(stored)) {
                 Duration window =
                         type.keyWindow() == 0 ? type.options().retention() : Duration.ofMillis(type.keyWindow());
                 return new Created(type.name(), key, launched.runId(), type.job(), window);
@@ -136,6 +133,13 @@ public final class Starts {
                     Level.DEBUG, () -> "a node with other code has already started " + stored.type() + "/" + key);
         }
         return null;
+    }
+
+    /** Returns whether the execution that a stored start creates would refuse a repetition of that start. */
+    public boolean mayReleaseKey(StoredStart stored) {
+        return stored.keyWindow() != StoredStart.GENERATED_KEY
+                && stored.options().ifClosed() == StartOptions.IfClosed.KEEP
+                && (stored.job() || engine.leavesReceipts());
     }
 
     /** Returns whether an execution still has its key, and can lose it only to an explicit deletion or replacement. */

@@ -72,6 +72,7 @@ class ClientBuildsTest {
     }
 
     @Test
+    @SuppressWarnings("serial") // the reference only names the job
     void aJobWithAFieldOfAShortLivedClientWaitsForTheMembersDeployment() {
         Map<String, String> keys = Map.of("muster.shards", "1");
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();

@@ -20,7 +20,7 @@ class SenderTest {
         });
         Row row = new Row(
                 new RowId("b", 0), new Target("publish", "t"), Bytes.of(Effect.CODEC.encode(PUBLISH)), 0, 0, 0, false);
-        return new Sender(failing, null).send(row).verdict();
+        return new Sender(failing, null, null).send(row).verdict();
     }
 
     private static Sender.Verdict verdictOn(String code, ServiceException.Reason reason) {

@@ -408,6 +408,7 @@ final class JournalEngine implements WorkflowEngine {
     public void delete(String type, String name) {
         RunKey key = new RunKey(type, name);
         client.requireLevel2(shard(key), "delete");
+        client.deletions().mark(shard(key), type, name);
         call(key, new JournalCommand.Delete(key));
     }
 

@@ -1,0 +1,72 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.IdempotencyConflictException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Remembers for {@code muster.idempotency.window} that an execution was deleted. The outbox releases the key of a row
+ * whose execution refuses a repetition, and needs this record once that execution is gone. This class is thread-safe.
+ *
+ * <p>A mark is an idempotency key of the execution's shard, so it is counted and expires like any other.
+ */
+public final class DeletionMarks {
+    /** No key is released below this level. */
+    private static final int LEVEL = 4;
+
+    private final Shards shards;
+    private volatile boolean enabled;
+
+    DeletionMarks(Shards shards) {
+        this.shards = shards;
+    }
+
+    /** Starts to record deletions, which only the outbox needs. */
+    public void enable() {
+        enabled = true;
+    }
+
+    /** Records a deletion. Call this before the deletion itself. */
+    public void mark(ShardId shard, String type, String key) {
+        if (enabled && shards.level(shard, LEVEL) >= LEVEL) {
+            String mark = markOf(type, key);
+            // Removes the record of a question, or an earlier mark, which would expire too soon.
+            shards.call(shard, new ShardCommand.ReleaseKeys(List.of(mark)), shards.options());
+            shards.call(
+                    shard,
+                    new ShardCommand.ReleaseKeys(List.of()),
+                    shards.options().withIdempotencyKey(mark));
+        }
+    }
+
+    /**
+     * Returns whether an execution with this key was deleted within the window, and nothing would refuse a start under
+     * the given idempotency key. That key is then spent. The question takes a write and a key.
+     */
+    public boolean isUnguarded(ShardId shard, String type, String key, String idempotencyKey) {
+        return shards.level(shard, LEVEL) >= LEVEL
+                && isTaken(shard, markOf(type, key))
+                && !isTaken(shard, idempotencyKey);
+    }
+
+    /**
+     * A taken key refuses this command, which no one else sends. Otherwise the key stays as the record of a question.
+     */
+    private boolean isTaken(ShardId shard, String key) {
+        try {
+            shards.call(
+                    shard,
+                    new ShardCommand.ReleaseKeys(List.of(key)),
+                    shards.options().withIdempotencyKey(key));
+            return false;
+        } catch (IdempotencyConflictException taken) {
+            return true;
+        }
+    }
+
+    private static String markOf(String type, String key) {
+        byte[] name = (type.length() + "/" + type + key).getBytes(StandardCharsets.UTF_8);
+        return "outbox/deleted/" + UUID.nameUUIDFromBytes(name);
+    }
+}
