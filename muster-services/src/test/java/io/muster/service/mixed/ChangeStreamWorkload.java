@@ -8,6 +8,7 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
+import io.muster.config.ClientIds;
 import io.muster.service.Services;
 import io.muster.service.topic.TopicMessage;
 import io.muster.service.topic.internal.ChangeSource;
@@ -113,7 +114,9 @@ final class ChangeStreamWorkload implements Workload {
     @Override
     public void install(Services services) {
         ((TopicModule) services.topics())
-                .relay(MusterNode.DEFAULT_GROUP, sources.get(services.node().id()));
+                .relay(
+                        MusterNode.DEFAULT_GROUP,
+                        sources.get(ClientIds.nameOf(services.node().id())));
     }
 
     @Override

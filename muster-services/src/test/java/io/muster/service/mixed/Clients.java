@@ -9,10 +9,15 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Clients outside the cluster. Each sends one request through random nodes until it gets a reply. */
+/** Callers outside the cluster. Each sends one request through random members and clients until it gets a reply. */
 final class Clients {
-    static final List<String> OUTCOMES =
-            List.of("request: reply lost", "request: node died", "request: outcome unknown", "request: refused");
+    static final List<String> OUTCOMES = List.of(
+            "request: reply lost",
+            "request: node died",
+            "request: outcome unknown",
+            "request: refused",
+            "request: answered through a client",
+            "request: client died");
 
     private static final int OPEN_MAX = 40;
     private static final Duration BACKOFF = Duration.ofMillis(300);
@@ -26,6 +31,7 @@ final class Clients {
     private static final class Call {
         final String id;
         final Workload.Request request;
+        final boolean worksOnClients;
         boolean losesReply;
         boolean returned;
         Duration notBefore = Duration.ZERO;
@@ -37,7 +43,8 @@ final class Clients {
         @Nullable
         Exception failure;
 
-        Call(String id, Workload.Request request) {
+        Call(String id, Workload.Request request, boolean worksOnClients) {
+            this.worksOnClients = worksOnClients;
             this.id = id;
             this.request = request;
         }
@@ -63,7 +70,7 @@ final class Clients {
     void submit(Workload workload) {
         if (open.size() < OPEN_MAX) {
             String id = "r" + ++requests;
-            Call call = new Call(id, workload.next(id, random));
+            Call call = new Call(id, workload.next(id, random), workload.worksOnClients());
             call.losesReply = random.nextInt(6) == 0;
             open.add(call);
         }
@@ -78,10 +85,13 @@ final class Clients {
             }
             if (call.through != null
                     && !(cluster.sim().isRunning(call.node) && call.through.equals(cluster.on(call.node)))) {
-                tally.count("request: node died");
+                tally.count(cluster.clients().contains(call.node) ? "request: client died" : "request: node died");
                 call.through = null;
             }
-            List<String> running = cluster.running();
+            List<String> running = new ArrayList<>(cluster.running());
+            if (call.worksOnClients) {
+                cluster.clients().stream().filter(cluster.sim()::isRunning).forEach(running::add);
+            }
             if (call.through == null
                     && !running.isEmpty()
                     && cluster.sim().now().compareTo(call.notBefore) >= 0) {
@@ -97,6 +107,9 @@ final class Clients {
         try {
             call.request.send(services);
             call.returned = !call.losesReply;
+            if (services.node().config().client()) {
+                tally.count("request: answered through a client");
+            }
             if (call.losesReply) {
                 tally.count("request: reply lost");
                 call.losesReply = false;

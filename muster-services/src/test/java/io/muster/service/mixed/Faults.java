@@ -21,7 +21,15 @@ final class Faults {
         WIPE,
         JOIN,
         DRAIN,
-        CLOCK_OFFSET
+        CLOCK_OFFSET,
+        CLIENT_CRASH,
+        CLIENT_REPLACEMENT,
+        CLIENT_PARTITION,
+        CLIENT_PAUSE;
+
+        boolean ofClient() {
+            return name().startsWith("CLIENT_");
+        }
     }
 
     static final List<String> OUTCOMES =
@@ -83,9 +91,11 @@ final class Faults {
         if (planned.isEmpty() || sim.now().compareTo(next) < 0) {
             return;
         }
-        List<String> targets = cluster.running().stream()
-                .filter(id -> active.stream().noneMatch(fault -> fault.node().equals(id)))
-                .toList();
+        List<String> targets = (planned.element().ofClient() ? cluster.clients() : cluster.running())
+                .stream()
+                        .filter(id ->
+                                active.stream().noneMatch(fault -> fault.node().equals(id)))
+                        .toList();
         if (targets.isEmpty() || !isPossible(planned.element())) {
             return;
         }
@@ -124,7 +134,7 @@ final class Faults {
     private Runnable inject(Kind kind, String node, Duration time) {
         Runnable nothing = () -> {};
         return switch (kind) {
-            case CRASH -> {
+            case CRASH, CLIENT_CRASH -> {
                 sim.crash(node);
                 yield () -> sim.restart(node);
             }
@@ -134,11 +144,11 @@ final class Faults {
                 all.forEach(sim::restart);
                 yield nothing;
             }
-            case RESTART, JOIN -> {
+            case RESTART, JOIN, CLIENT_REPLACEMENT -> {
                 sim.restart(node);
                 yield nothing;
             }
-            case PAUSE -> {
+            case PAUSE, CLIENT_PAUSE -> {
                 sim.pause(node, time);
                 yield nothing;
             }
@@ -146,6 +156,17 @@ final class Faults {
                 sim.partition(sim.ids().stream()
                         .filter(id -> id.equals(node) || random.nextInt(5) == 0)
                         .toArray(String[]::new));
+                yield sim::heal;
+            }
+            case CLIENT_PARTITION -> {
+                // It may still reach some members, and those need not be the leaders.
+                boolean all = random.nextBoolean();
+                cluster.members().stream()
+                        .filter(id -> all || random.nextBoolean())
+                        .forEach(id -> {
+                            sim.cut(node, id);
+                            sim.cut(id, node);
+                        });
                 yield sim::heal;
             }
             case ONE_WAY_CUT -> {

@@ -2,6 +2,7 @@ package io.muster.service.mixed;
 
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.config.ClientIds;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.spi.CommandHandler;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Simulated nodes that run all services and the code of the workloads. */
+/** Simulated members and two clients that run all services and the code of the workloads. */
 final class MixedCluster implements AutoCloseable {
     /**
      * The size of a cluster.
@@ -35,6 +36,8 @@ final class MixedCluster implements AutoCloseable {
             return new Shape(nodes, nodes - joiners, seed % 2 == 0);
         }
     }
+
+    private static final int CLIENTS = 2;
 
     private final Shape shape;
     private final Map<String, Services> services = new TreeMap<>();
@@ -61,9 +64,9 @@ final class MixedCluster implements AutoCloseable {
         workloads.forEach(workload -> keys.putAll(workload.configuration()));
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         SimNodes.Builder builder = SimNodes.builder(seed)
-                .nodes(shape.nodes())
+                .nodes(shape.nodes() + CLIENTS)
                 .founders(shape.founders())
-                .properties(id -> drained.contains(id) ? Map.of("muster.placement.drain", "true") : Map.of())
+                .properties(this::keysOf)
                 .groups(id -> prepare(id, config, workloads))
                 .onStart(node -> {
                     on(node.id()).attach(node);
@@ -72,6 +75,28 @@ final class MixedCluster implements AutoCloseable {
                 .beforeStop(node -> on(node.id()).close());
         keys.forEach(builder::property);
         sim = builder.start();
+        clients().forEach(sim::restart);
+    }
+
+    private Map<String, String> keysOf(String id) {
+        if (isClient(id)) {
+            return Map.of("muster.role", "client");
+        }
+        return drained.contains(id) ? Map.of("muster.placement.drain", "true") : Map.of();
+    }
+
+    private boolean isClient(String id) {
+        return Integer.parseInt(id.substring(1)) > shape.nodes();
+    }
+
+    /** Returns the machines of the members, including those that have not joined yet. */
+    List<String> members() {
+        return sim.ids().stream().filter(id -> !isClient(id)).toList();
+    }
+
+    /** Returns the machines of the clients. Each start on one of them is a new client. */
+    List<String> clients() {
+        return sim.ids().stream().filter(this::isClient).toList();
     }
 
     private Map<String, CommandHandler> prepare(String id, MusterConfig config, List<Workload> workloads) {
@@ -94,7 +119,7 @@ final class MixedCluster implements AutoCloseable {
 
     /** Returns the services of a node's latest start. */
     Services on(String node) {
-        return services.get(node);
+        return services.get(ClientIds.nameOf(node));
     }
 
     /** Returns the handlers of the services on a node, by group. */
@@ -112,8 +137,9 @@ final class MixedCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the running members. */
     List<String> running() {
-        return sim.ids().stream().filter(sim::isRunning).toList();
+        return members().stream().filter(sim::isRunning).toList();
     }
 
     /** Returns whether all running nodes are ready in all groups. */

@@ -131,7 +131,7 @@ final class MixedRun {
     /** Replaces the cluster, starts its nodes in random order, and runs more load with one fault. */
     private void recover(Recovery recovery) throws IOException {
         tally.count("recovery: " + recovery);
-        List<String> nodes = new ArrayList<>(sim.ids());
+        List<String> nodes = new ArrayList<>(cluster.members());
         Collections.shuffle(nodes, random);
         if (recovery == Recovery.RESTORE) {
             sim.restore(Files.write(cluster.backupFile(), backups.any()));
@@ -146,6 +146,7 @@ final class MixedRun {
             sim.restart(node);
             sim.runFor(Duration.ofMillis(random.nextLong(400)));
         }
+        cluster.clients().forEach(sim::restart);
         faults.planOneMore();
         for (int requests = 0; requests < REQUESTS_AFTER_RECOVERY || !faults.over(); requests++) {
             if (requests < REQUESTS_AFTER_RECOVERY) {
@@ -217,6 +218,8 @@ final class MixedRun {
         for (Workload workload : workloads) {
             workload.retire(anyNode());
         }
+        // Whatever the clients still have must expire too.
+        cluster.clients().forEach(sim::crash);
         // Some retentions begin when a lock is released, which happens in the background.
         sim.runFor(Duration.ofSeconds(1));
         await("the release of all locks", () -> anyNode().locks().list("", 10).stream()

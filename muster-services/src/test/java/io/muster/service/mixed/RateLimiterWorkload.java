@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Host;
+import io.muster.config.ClientIds;
 import io.muster.service.Services;
 import io.muster.service.queue.Rate;
 import io.muster.service.workflow.Request;
@@ -47,7 +48,7 @@ final class RateLimiterWorkload implements Workload {
     @Override
     public void install(Services services) {
         Host host = services.node().host();
-        clocks.put(services.node().id(), host.clock());
+        clocks.put(ClientIds.nameOf(services.node().id()), host.clock());
         host.start("clock-watch", () -> {
             try {
                 while (!verified) {

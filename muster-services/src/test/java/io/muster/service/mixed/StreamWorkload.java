@@ -37,6 +37,12 @@ final class StreamWorkload implements Workload {
         return List.of("stream: complete");
     }
 
+    /** A client cannot open a producer. */
+    @Override
+    public boolean worksOnClients() {
+        return false;
+    }
+
     @Override
     public void observe(MixedCluster observed) {
         cluster = observed;

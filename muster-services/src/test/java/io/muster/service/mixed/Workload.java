@@ -37,6 +37,11 @@ interface Workload {
     /** Looks at the cluster from outside, before the first request and then at each step of the load. */
     default void observe(MixedCluster cluster) {}
 
+    /** Returns whether a node with the role of a client can send the requests. */
+    default boolean worksOnClients() {
+        return true;
+    }
+
     /** Returns the next request. Only this method may use {@code random}. */
     Request next(String id, SplittableRandom random);
 

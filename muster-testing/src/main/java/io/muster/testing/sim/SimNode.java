@@ -85,6 +85,11 @@ public final class SimNode {
         return slowness.pausedUntil() > world.scheduler().now();
     }
 
+    /** Returns the rest of this node's pause in microseconds, or 0. */
+    long pauseLeft() {
+        return Math.max(0, slowness.pausedUntil() - world.scheduler().now());
+    }
+
     /** Returns a number that differs for each process on this machine. */
     public int incarnation() {
         return incarnation;

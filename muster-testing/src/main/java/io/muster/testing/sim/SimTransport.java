@@ -37,6 +37,7 @@ final class SimTransport implements Transport {
 
     private static final long ASK_MICROS = 3_000;
     private static final long ASK_AGAIN_MICROS = 200_000;
+    private static final long LONG_PAUSE_MICROS = 600_000_000;
 
     private final SimRun run;
     private final TransportConfig config;
@@ -127,7 +128,9 @@ final class SimTransport implements Transport {
                     .findFirst()
                     .orElse(null);
             if (there == null) {
-                node.scheduler().after(ASK_AGAIN_MICROS, () -> ask(address));
+                // The machine of a client never answers, and a jump of days must not take a step for each try.
+                long again = node.pauseLeft() > LONG_PAUSE_MICROS ? node.pauseLeft() : ASK_AGAIN_MICROS;
+                node.scheduler().after(again, () -> ask(address));
                 return;
             }
             asked.remove(address);
