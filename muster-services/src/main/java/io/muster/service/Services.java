@@ -203,8 +203,7 @@ public final class Services implements AutoCloseable {
         if (node != null) {
             throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
         }
-        boolean client = running.config().client();
-        if (!client) {
+        if (!running.config().client()) {
             alerts.ifPresent(webhook -> webhook.start(running));
         }
         if (!config.membership().witness()) {
@@ -216,7 +215,7 @@ public final class Services implements AutoCloseable {
             }
         }
         node = running;
-        if (client) {
+        if (running.config().client()) {
             return;
         }
         if (runs(Service.LOCKS)) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("SameNameButDifferent") // two builds of one class
 class ClientBuildsTest {
     private final Map<String, Builds> builds = new TreeMap<>();
 
