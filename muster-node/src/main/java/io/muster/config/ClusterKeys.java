@@ -110,8 +110,8 @@ public final class ClusterKeys {
             .component(config -> config.client() ? "client" : role(config.membership()))
             .byDefault("voter")
             .describe("Role of a joining node. A `voter` is promoted once it has caught up; a `learner` is not. A"
-                    + " `witness` votes and stores the log, but no state. A `client` is no member: it calls the members,"
-                    + " and needs no data directory or id.");
+                    + " `witness` votes and stores the log, but no state. A `client` is no member: it calls the"
+                    + " members, and needs no data directory or id.");
 
     public static final ConfigKey<Integer> CLIENTS_MAX = KEYS.integer("muster.clients.max", 0, 65_536)
             .byDefault("1000")

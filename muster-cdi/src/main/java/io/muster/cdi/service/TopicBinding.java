@@ -227,9 +227,9 @@ final class TopicBinding implements ServiceBinding {
                                 "the consumer " + consumer.name + " gets no message on a client, because the topic '"
                                         + consumer.key.topic + "' is transient"),
                 transientSites.stream()
-                        .map(
-                                where -> where
-                                        + ": a client can publish to a transient topic, but cannot subscribe to it or open a producer (MUSTER-0974)"));
+                        .map(where -> where
+                                + ": a client can publish to a transient topic, but cannot subscribe to"
+                                + " it or open a producer (MUSTER-0974)"));
     }
 
     @Override
