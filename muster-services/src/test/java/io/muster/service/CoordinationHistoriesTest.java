@@ -27,8 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** Checks histories of two callers on each member or client, under crashes, pauses and partitions. */
 @Tag("deep")
@@ -36,22 +35,34 @@ class CoordinationHistoriesTest {
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofDays(1);
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theQueueIsLinearizable(boolean throughClients) {
-        check(throughClients, Service.COLLECTIONS, new CoordinationModels.QueueModel(), QueueClients::new);
+    @Test
+    void theQueueIsLinearizable() {
+        check(false, Service.COLLECTIONS, new CoordinationModels.QueueModel(), QueueClients::new);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theLatchIsLinearizable(boolean throughClients) {
-        check(throughClients, Service.COLLECTIONS, new CoordinationModels.LatchModel(), LatchClients::new);
+    @Test
+    void theQueueIsLinearizableThroughClients() {
+        check(true, Service.COLLECTIONS, new CoordinationModels.QueueModel(), QueueClients::new);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theReadWriteLockIsLinearizable(boolean throughClients) {
-        check(throughClients, Service.LOCKS, new CoordinationModels.LockModel(), LockClients::new);
+    @Test
+    void theLatchIsLinearizable() {
+        check(false, Service.COLLECTIONS, new CoordinationModels.LatchModel(), LatchClients::new);
+    }
+
+    @Test
+    void theLatchIsLinearizableThroughClients() {
+        check(true, Service.COLLECTIONS, new CoordinationModels.LatchModel(), LatchClients::new);
+    }
+
+    @Test
+    void theReadWriteLockIsLinearizable() {
+        check(false, Service.LOCKS, new CoordinationModels.LockModel(), LockClients::new);
+    }
+
+    @Test
+    void theReadWriteLockIsLinearizableThroughClients() {
+        check(true, Service.LOCKS, new CoordinationModels.LockModel(), LockClients::new);
     }
 
     private static void check(boolean throughClients, Service service, Model<?> model, Supplier<Clients> factory) {

@@ -208,6 +208,10 @@ class UnreleasedRolloutTest {
                 Reason.INVALID,
                 assertThrows(ServiceException.class, () -> adopt(1, "n9")).reason());
         deploy(3, Skimming.class);
+        // A node is ready once it reaches the leader, which may be before it is connected to the other follower.
+        cluster.await(
+                3,
+                () -> assertThrows(ServiceException.class, () -> adopt(3, "n1")).reason() != Reason.UNAVAILABLE);
         assertEquals(
                 Reason.CONFLICT,
                 assertThrows(ServiceException.class, () -> adopt(3, "n1")).reason());

@@ -36,12 +36,17 @@ class ServiceMutationGateTest {
         return classes.toUri().toURL();
     }
 
+    /** Returns which half of the mutants this class runs. {@link SecondServiceMutationGateTest} runs the other. */
+    int half() {
+        return 0;
+    }
+
     @TestFactory
     Stream<DynamicTest> everyMutantFailsItsTest() throws Exception {
         Callable<?> mutants = (Callable<?>) otherTests
                 .loadClass("io.muster.testing.mutants.ServiceMutants")
-                .getConstructor()
-                .newInstance();
+                .getConstructor(int.class)
+                .newInstance(half());
         return ((List<?>) mutants.call()).stream().map(DynamicTest.class::cast);
     }
 }

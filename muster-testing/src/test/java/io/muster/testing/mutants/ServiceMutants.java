@@ -27,7 +27,15 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
     private final ClassLoader tests = ServiceMutants.class.getClassLoader();
     private final Set<String> passing = new HashSet<>();
 
-    public ServiceMutants() {}
+    private final int half;
+
+    /** All tests share one copy of the unchanged classes, which is then loaded and compiled only once. */
+    private final MutantLoader unchanged = MutantLoader.unchanged(tests);
+
+    /** Creates the tests of one half of the mutants, 0 or 1. The first half takes all that are selected by id. */
+    public ServiceMutants(int half) {
+        this.half = half;
+    }
 
     static List<Mutant> catalogue() throws IOException {
         return Mutant.parse(Files.readAllLines(CATALOGUE));
@@ -45,8 +53,14 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
         }
         return all.stream()
                 .filter(mutant -> ids.contains(mutant.id()))
+                .filter(mutant -> half == (selection.isEmpty() ? halfOf(mutant) : 0))
                 .map(mutant -> DynamicTest.dynamicTest(mutant.id() + " " + mutant.fault(), () -> check(mutant)))
                 .toList();
+    }
+
+    /** Mutants with the same test are in the same half, so that the test runs unchanged only once. */
+    private static int halfOf(Mutant mutant) {
+        return Math.floorMod(mutant.tests().getFirst().hashCode(), 2);
     }
 
     private void check(Mutant mutant) throws IOException {
@@ -55,7 +69,7 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
         if (!passing.contains(test)) {
             assertEquals(
                     "",
-                    run(test, MutantLoader.unchanged(tests), "without " + mutant.id()),
+                    run(test, unchanged, "without " + mutant.id()),
                     "the test of " + mutant.id() + " fails without the mutant, so it proves nothing");
             passing.add(test);
         }

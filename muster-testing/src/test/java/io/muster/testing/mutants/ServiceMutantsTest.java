@@ -44,12 +44,14 @@ class ServiceMutantsTest {
                 .map(mutant -> () -> assertTrue(
                         mutant.tests().size() == 1 && exists(mutant.tests().getFirst()),
                         mutant.id() + " names " + mutant.tests() + " in service-mutants.txt: name one CLASS#METHOD"
-                                + " that is declared or inherited in the tests of " + MODULES)));
+                                + " that is declared or inherited in the tests of " + MODULES
+                                + ", and that has no parameters or lists their types")));
     }
 
     private static boolean exists(String test) throws IOException {
         String[] parts = test.split("[#(]", -1);
-        return parts.length > 1 && declares(parts[0], parts[1]);
+        // A name alone selects only a method without parameters, and so no parameterized test.
+        return parts.length > 1 && declares(parts[0], parts[1] + (parts.length > 2 ? "(" : "()"));
     }
 
     private static boolean declares(String type, String method) throws IOException {
@@ -57,7 +59,7 @@ class ServiceMutantsTest {
             Path file = Path.of("..", module, "src/test/java", type.replace('.', '/') + ".java");
             if (Files.exists(file)) {
                 String source = Files.readString(file);
-                return source.contains("void " + method + "(") || inherits(type, source, method);
+                return source.contains("void " + method) || inherits(type, source, method);
             }
         }
         return false;

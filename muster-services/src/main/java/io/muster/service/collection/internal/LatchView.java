@@ -68,7 +68,10 @@ record LatchView(DataAccess access) implements ClusterLatch, View<ClusterLatch> 
         return access.type() + " " + name();
     }
 
-    /** Remembers the notice of the opening, because another waiter may delete the latch before this one reads it. */
+    /**
+     * Remembers the notice of the opening, because another waiter may delete the latch before this one reads it. The
+     * query reports such an opening too, for clients, but only while it is among the most recent ones.
+     */
     private final class Opening implements Waiters.Goal<Boolean> {
         private OptionalInt count = OptionalInt.empty();
         private long firstSeen = Long.MAX_VALUE;
