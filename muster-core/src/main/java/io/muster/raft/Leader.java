@@ -26,6 +26,7 @@ final class Leader implements RoleState {
     private final Deque<Uncommitted> uncommitted = new ArrayDeque<>();
     private long uncommittedBytes;
     private long round;
+    private long confirmedRound;
     private long beatAt;
     // Tick at which the leader steps down without further quorum contact. Recomputed when the voters change.
     private long stepDownAt;
@@ -181,17 +182,21 @@ final class Leader implements RoleState {
         announcedCommit = state.commit();
         state.leaderCommit = state.commit();
         for (Progress to : replication.peers()) {
-            state.effects.send(new Message.Heartbeat(
-                    state.config.group(),
-                    state.config.self(),
-                    to.peer,
-                    state.term(),
-                    number,
-                    state.commit(),
-                    to.probing() ? 0 : to.next() - 1,
-                    binding,
-                    resting));
+            beat(to, number, binding, resting);
         }
+    }
+
+    private void beat(Progress to, long number, boolean binding, boolean resting) {
+        state.effects.send(new Message.Heartbeat(
+                state.config.group(),
+                state.config.self(),
+                to.peer,
+                state.term(),
+                number,
+                state.commit(),
+                to.probing() ? 0 : to.next() - 1,
+                binding,
+                resting));
     }
 
     @Override
@@ -340,6 +345,10 @@ final class Leader implements RoleState {
             from.ackedRound = Math.max(from.ackedRound, Math.min(message.round(), round));
             replication.heartbeatReplied(from, message);
             long confirmed = replication.confirmedRound();
+            if (confirmed > confirmedRound) {
+                confirmedRound = confirmed;
+                replication.markPrompt(confirmed);
+            }
             lease.confirmed(confirmed);
             reads.confirm(confirmed);
             quiescence.answered(from, message);
@@ -363,7 +372,27 @@ final class Leader implements RoleState {
 
     private void ask(long reader, long read, boolean byLease) {
         quiescence.wake();
-        reads.request(reader, read, byLease, this::startRound);
+        reads.request(reader, read, byLease, reader == 0 ? this::startLocalRound : this::startRound);
+    }
+
+    /**
+     * Starts a heartbeat round for the leader's own reads, and returns its number. Frequent rounds go only to the
+     * followers that confirmed the last one. The next tick asks all, so a failed follower delays a read by at most a
+     * tick.
+     */
+    private long startLocalRound() {
+        if (!reads.countRound() || confirmedRound < round) {
+            return startRound();
+        }
+        round++;
+        beatAt = Math.min(beatAt, state.now() + 1);
+        boolean binding = lease.begins(round, state.now());
+        for (Progress to : replication.peers()) {
+            if (to.prompt) {
+                beat(to, round, binding, false);
+            }
+        }
+        return round;
     }
 
     /** Starts a heartbeat round and returns its number. */

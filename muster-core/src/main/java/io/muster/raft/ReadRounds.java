@@ -23,6 +23,9 @@ final class ReadRounds {
      */
     private record Waiting(long reader, long read, long index, long round) {}
 
+    /** The number of rounds in one tick beyond which the leader saves messages by asking only a quorum. */
+    private static final int FULL_ROUNDS = 4;
+
     private final ReplicaState state;
     private final LeaderLease lease;
 
@@ -34,6 +37,9 @@ final class ReadRounds {
      * may be out of date.
      */
     private final List<Waiting> early = new ArrayList<>();
+
+    private long countedTick;
+    private int rounds;
 
     ReadRounds(ReplicaState state, LeaderLease lease) {
         this.state = state;
@@ -69,6 +75,13 @@ final class ReadRounds {
         } else {
             early.add(request);
         }
+    }
+
+    /** Counts a new round for reads, and returns whether this tick has already had many. */
+    boolean countRound() {
+        rounds = countedTick == state.now() ? rounds + 1 : 1;
+        countedTick = state.now();
+        return rounds > FULL_ROUNDS;
     }
 
     boolean awaitsFirstCommit() {

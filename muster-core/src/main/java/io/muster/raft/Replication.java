@@ -222,6 +222,15 @@ final class Replication {
         return reached(state.durability.durableIndex(), Progress::match);
     }
 
+    /**
+     * Marks the followers that have answered a round which has just been confirmed. They are a quorum with the leader.
+     */
+    void markPrompt(long round) {
+        for (int i = 0; i < peers.size(); i++) {
+            peers.get(i).prompt = peers.get(i).ackedRound >= round;
+        }
+    }
+
     /** Returns the highest heartbeat round that a majority of the voters has answered. */
     long confirmedRound() {
         return reached(Long.MAX_VALUE, each -> each.ackedRound);

@@ -92,4 +92,24 @@ class ReadIndexTest {
         assertEquals(1, leader.replica.status().commit());
         assertEquals(1, leader.replica.status().last());
     }
+
+    @Test
+    void frequentReadsAskOnlyAQuorumAndTheNextTickAsksAll() {
+        Probe leader = Probe.fresh(1).lead(2);
+        leader.receive(leader.ack(2, 1));
+        for (int read = 1; read <= 4; read++) {
+            List<Message.Heartbeat> all = messages(leader.step(new Input.ReadAsked(read)), Message.Heartbeat.class);
+            assertEquals(2, all.size());
+            leader.receive(leader.beatReply(3, all.getFirst(), 1));
+            leader.receive(leader.beatReply(2, all.getFirst(), 1));
+        }
+        List<Message.Heartbeat> few = messages(leader.step(new Input.ReadAsked(5)), Message.Heartbeat.class);
+        assertEquals(List.of(3L), few.stream().map(Message.Heartbeat::to).toList());
+        // Node 3 has failed.
+        List<Message.Heartbeat> again = messages(leader.tick(1), Message.Heartbeat.class);
+        assertEquals(2, again.size());
+        assertEquals(
+                List.of(new Effect.AnswerRead(5, 1)),
+                only(leader.receive(leader.beatReply(2, again.getFirst(), 1)), Effect.AnswerRead.class));
+    }
 }
