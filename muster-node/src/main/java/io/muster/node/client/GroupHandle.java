@@ -22,8 +22,10 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
+import io.muster.node.call.LoopingCallers;
 import io.muster.node.call.NodeSession;
 import io.muster.node.call.NodeSessions;
+import io.muster.node.call.OpenBatch;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.Request;
 import io.muster.node.call.WriteCall;
@@ -65,7 +67,8 @@ public final class GroupHandle implements Group {
     private final NodeSessions sessions;
     private final CallLimiter admission;
     private final Mailbox<Request> requests;
-    private final BooleanSupplier collectsWrites;
+    private final OpenBatch batch;
+    private final LoopingCallers looping;
     private final NodeMetrics metrics;
     private final NodeEnvironment environment;
     private final GroupReads reads;
@@ -79,7 +82,7 @@ public final class GroupHandle implements Group {
             CommandHandler handler,
             CallLimiter admission,
             Mailbox<Request> requests,
-            BooleanSupplier collectsWrites,
+            OpenBatch batch,
             GroupReads reads,
             Supplier<ClusterStatus> status) {
         this.id = groupContext.id();
@@ -90,7 +93,8 @@ public final class GroupHandle implements Group {
         this.sessions = groupContext.sessions();
         this.admission = admission;
         this.requests = requests;
-        this.collectsWrites = collectsWrites;
+        this.batch = batch;
+        this.looping = batch.loopingCallers();
         this.metrics = groupContext.node().metrics();
         this.environment = groupContext.environment();
         this.reads = reads;
@@ -197,6 +201,7 @@ public final class GroupHandle implements Group {
         }
         WriteCall call = call(command, options, named);
         call.traceParent = traceParent;
+        call.looping = entry.waits && looping.begin(environment.nanoTime());
         if (entry == Entry.BULK || entry == Entry.BULK_WAITING) {
             Envelope.markBulk(call.envelope);
         }
@@ -208,7 +213,8 @@ public final class GroupHandle implements Group {
             refusal = full(call.id);
         }
         if (refusal == null) {
-            if (!collectsWrites.getAsBoolean()) {
+            boolean othersFollow = call.looping && looping.arrived();
+            if (!othersFollow && !batch.collects()) {
                 requests.wakeIfWaiting();
             }
             lifetime.answer(call);
@@ -305,7 +311,7 @@ public final class GroupHandle implements Group {
         return typed.result(await(write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN_WAITING), timeout));
     }
 
-    private static CommandResult await(Submitted call, Duration timeout) {
+    private CommandResult await(Submitted call, Duration timeout) {
         try {
             return call.future.get(timeout.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
@@ -315,6 +321,8 @@ public final class GroupHandle implements Group {
             throw new CallInterruptedException("the result of a write", call.id);
         } catch (TimeoutException e) {
             throw new CommandTimeoutException("the loop of this node did not answer", call.id);
+        } finally {
+            looping.end(environment.nanoTime());
         }
     }
 

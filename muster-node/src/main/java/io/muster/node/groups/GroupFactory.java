@@ -125,8 +125,8 @@ public record GroupFactory(
                     ? gone
                     : health.localReadRefusal(driver.snapshot().recovered());
         });
-        GroupHandle handle = new GroupHandle(
-                groupContext, handler, admission, loop.requests(), driver::collectsWrites, reads, () -> {
+        GroupHandle handle =
+                new GroupHandle(groupContext, handler, admission, loop.requests(), driver.proposals(), reads, () -> {
                     GroupException gone = lifetime.gone(null);
                     if (gone != null) {
                         throw gone;

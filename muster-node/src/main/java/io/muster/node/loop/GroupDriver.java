@@ -220,13 +220,9 @@ public final class GroupDriver {
         return publisher.published();
     }
 
-    /**
-     * Returns whether the leader is accumulating writes into a batch while an fsync is in progress. The end of the
-     * fsync will wake the event loop. A caller that queues a write in the meantime therefore does not have to wake the
-     * loop. Thread-safe.
-     */
-    public boolean collectsWrites() {
-        return proposals.collects();
+    /** Returns the batcher of this group's writes. Other threads may call only its thread-safe methods. */
+    public ProposalBatcher proposals() {
+        return proposals;
     }
 
     boolean hasUnappendedProposals() {
@@ -237,7 +233,7 @@ public final class GroupDriver {
         return readLeases;
     }
 
-    private void begin() {
+    void begin() {
         if (!busy) {
             busy = true;
             now = outlets.now();

@@ -3,8 +3,11 @@ package io.muster.node.write;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.call.LoopingCallers;
+import io.muster.node.call.OpenBatch;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Waiter;
+import io.muster.node.call.WriteCall;
 import io.muster.raft.Effect;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
@@ -25,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * <p>All proposals of one loop iteration become one append and one frame per follower. While the leader's disk syncs
  * the previous append, the batch stays open for up to one tick: its entries could not be applied any sooner.
  *
+ * <p>A batch that has only writes of {@link LoopingCallers} also waits for the other looping callers.
+ *
  * <p>A backup pauses the proposals for a few round trips. They wait here, within the limits on open calls.
  */
 @ConfinedTo("loop")
-public final class ProposalBatcher {
+public final class ProposalBatcher implements OpenBatch {
     private static final int BATCH_ENTRIES = 4096;
     private static final int BATCH_BYTES = 1 << 20;
 
@@ -48,6 +53,12 @@ public final class ProposalBatcher {
 
     private long syncingSince;
     private volatile boolean collects;
+
+    private final LoopingCallers looping = new LoopingCallers();
+    // The number of writes in the open batch whose callers are looping.
+    private int loopingWrites;
+    private boolean leads;
+    private long now;
     // The calls whose proposals the local Raft replica has not yet accepted or refused, oldest first. The replica
     // answers proposals in order, so each answer belongs to the call at the head of this queue.
     private final ArrayDeque<Waiter> asked = new ArrayDeque<>();
@@ -68,6 +79,9 @@ public final class ProposalBatcher {
 
         batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, clock.millis())));
         asked.addLast(waiter);
+        if (waiter instanceof WriteCall call && call.looping) {
+            loopingWrites++;
+        }
         batchBytes += envelope.length;
         if (batch.size() >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {
             flush();
@@ -115,6 +129,8 @@ public final class ProposalBatcher {
     public void updatePause(long now, boolean leads) {
         pauseRequested &= pauseEnd - now > 0;
         paused = pauseRequested && leads;
+        this.leads = leads;
+        this.now = now;
     }
 
     /**
@@ -125,7 +141,9 @@ public final class ProposalBatcher {
         if (!syncing || !collects) {
             syncingSince = tick;
         }
-        if (!syncing || syncingSince != tick) {
+        boolean expected = looping.areExpected(leads, waiting() > batch.size(), now);
+        boolean held = expected && loopingWrites == batch.size() && closed.isEmpty();
+        if (!held && (!syncing || syncingSince != tick)) {
             syncingSince = tick;
             flush();
         }
@@ -142,12 +160,25 @@ public final class ProposalBatcher {
      * <p>The submitting thread first queues its write and then calls this method. The loop first changes the flag and
      * then checks the queue. This order ensures that the loop never overlooks a write.
      */
+    @Override
     public boolean collects() {
         return collects;
     }
 
+    @Override
+    public LoopingCallers loopingCallers() {
+        return looping;
+    }
+
+    /** Returns whether {@link #flush} must be called again soon, even if no event arrives. */
+    public boolean needsTimer() {
+        return looping.needsTimer();
+    }
+
     private void flush() {
         if (!batch.isEmpty()) {
+            looping.appended(loopingWrites, now);
+            loopingWrites = 0;
             closed.addLast(batch);
             closedBytes += batchBytes;
             batch = new ArrayList<>(batch.size());
