@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh [peers [rounds [secs [systems [scenarios]]]]] Muster beside other Raft libraries; writes tables and charts
+#   bench.sh latency [rounds [secs [rate [systems]]]] latency at a fixed rate on all nodes, with snapshots, beside jgroups-raft
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh recovery [GiB]      time for a node to open its log
@@ -20,6 +21,7 @@
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh jobs [rounds]       jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
+# The systems baseline and baseline_bean run another build of Muster: set BENCH_BASELINE to its class path.
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -46,6 +48,7 @@ fi
 flags=-Xmx2g
 case "${1:-peers}" in
     peers) program=compare.Comparison ;;
+    latency) program=compare.LatencyComparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     recovery) program=RecoveryBenchmark ;;
     log) program=LogSpeed ;;

@@ -1,5 +1,6 @@
 package io.muster.bench.compare;
 
+import io.muster.ClusterEvent;
 import io.muster.Consistency;
 import io.muster.MusterNode;
 import io.muster.cdi.Read;
@@ -7,7 +8,9 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.MusterExtension;
 import io.muster.cdi.service.ServiceRuntime;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jboss.weld.environment.se.Weld;
 import org.jboss.weld.environment.se.WeldContainer;
 
@@ -16,16 +19,24 @@ final class BeanContender implements Contender {
 
     private final Counter counter;
     private final MusterNode node;
+    private final AtomicLong snapshots = new AtomicLong();
 
     /** The replicated counter. */
     @Replicated
     public static class Counter {
+        private final Map<Integer, String> rows = SnapshotLoad.rows();
         private long count;
 
         /** Adds one. */
         @Write
         public long add(byte[] command) {
             return ++count;
+        }
+
+        /** Returns the number of rows. */
+        @Read(Consistency.LOCAL)
+        public int rows() {
+            return rows.size();
         }
 
         /** Returns this replica's count. */
@@ -42,6 +53,9 @@ final class BeanContender implements Contender {
         System.setProperty("muster.peers", setup.musterPeers());
         System.setProperty("muster.tls.mode", "off");
         System.setProperty("muster.data.dir", setup.directory().toString());
+        if (SnapshotLoad.ENABLED) {
+            System.setProperty("muster.snapshot.entries", "" + SnapshotLoad.INTERVAL);
+        }
         WeldContainer container = new Weld()
                 .disableDiscovery()
                 .addExtension(new MusterExtension())
@@ -49,6 +63,12 @@ final class BeanContender implements Contender {
                 .initialize();
         counter = container.select(Counter.class).get();
         node = container.select(ServiceRuntime.class).get().services().node();
+        node.listen(event -> snapshots.addAndGet(event instanceof ClusterEvent.SnapshotTaken ? 1 : 0));
+    }
+
+    @Override
+    public long snapshots() {
+        return snapshots.get();
     }
 
     @Override

@@ -49,12 +49,8 @@ public final class Comparison {
         Path directory = Files.createDirectories(Path.of(args[0], "comparison").toAbsolutePath());
         int rounds = args.length > 1 ? Integer.parseInt(args[1]) : 5;
         Duration length = Duration.ofMillis((long) (1000 * (args.length > 2 ? Double.parseDouble(args[2]) : 3)));
-        List<Entrant> entrants = new ArrayList<>(
-                args.length > 3
-                        ? Arrays.stream(args[3].toUpperCase(Locale.ROOT).split(",", -1))
-                                .map(Entrant::valueOf)
-                                .toList()
-                        : List.of(Entrant.values()));
+        List<Entrant> entrants =
+                new ArrayList<>(Entrant.parse(args.length > 3 ? args[3] : "muster,bean,jgroups,jraft,aeron,floor"));
         Pattern keys = Pattern.compile(args.length > 4 ? args[4] : "");
         Comparison comparison = new Comparison(
                 directory,

@@ -19,6 +19,11 @@ interface Contender {
     /** Starts a linearizable read of the counter. */
     CompletableFuture<?> readAsync() throws Exception;
 
+    /** Returns the number of snapshots that this node has taken. */
+    default long snapshots() {
+        throw new UnsupportedOperationException("this system's snapshots are not counted");
+    }
+
     /** Lets a system that polls use less of the processor while another one is measured. */
     default void rest(boolean resting) {}
 

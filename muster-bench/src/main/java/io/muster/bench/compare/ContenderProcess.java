@@ -52,6 +52,10 @@ public final class ContenderProcess {
                 yield true;
             }
             case "allocated" -> ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+            case "snapshots" -> node.snapshots();
+            case "arrivals" ->
+                LocalLoad.requests(node, Integer.parseInt(words[1]), Duration.parse(words[2]), Duration.parse(words[3]))
+                        .format();
             case "port" -> frontEnd.port();
             default ->
                 run(node, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))

@@ -1,9 +1,18 @@
 package io.muster.bench.compare;
 
+import java.io.File;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
 /** The systems under comparison, and the scenarios that each supports. */
 enum Entrant {
     MUSTER("Muster"),
     BEAN("Muster, bean"),
+    /** The plain API of another build, whose class path is in the variable {@code BENCH_BASELINE}. */
+    BASELINE("baseline"),
+    /** The bean of that build. */
+    BASELINE_BEAN("baseline, bean"),
     JGROUPS("jgroups-raft"),
     JRAFT("SOFAJRaft"),
     AERON("Aeron Cluster"),
@@ -19,24 +28,46 @@ enum Entrant {
         return title;
     }
 
+    /** Parses names that are separated by commas. */
+    static List<Entrant> parse(String names) {
+        return Arrays.stream(names.toUpperCase(Locale.ROOT).split(",", -1))
+                .map(Entrant::valueOf)
+                .toList();
+    }
+
+    String classPath() {
+        String own = System.getProperty("java.class.path");
+        if (this != BASELINE && this != BASELINE_BEAN) {
+            return own;
+        }
+        String other = System.getenv("BENCH_BASELINE");
+        if (other == null) {
+            throw new IllegalStateException("set BENCH_BASELINE to the class path of the other build");
+        }
+        return other + File.pathSeparator + own;
+    }
+
     boolean isPeer() {
         return this == JGROUPS || this == JRAFT || this == AERON;
     }
 
-    /** SOFAJRaft does not forward writes. The bean and the floor are references for writes in the leader. */
+    /** SOFAJRaft does not forward writes. The bean and the floor are references for small blocking writes. */
     boolean supports(Scenario scenario) {
         return switch (this) {
-            case MUSTER, JGROUPS, AERON -> true;
+            case MUSTER, BASELINE, JGROUPS, AERON -> true;
             case JRAFT -> scenario.origin() != Scenario.Origin.FOLLOWER;
-            case BEAN, FLOOR ->
-                scenario.origin() == Scenario.Origin.LEADER && !scenario.reads() && scenario.bytes() == 16;
+            case BEAN, BASELINE_BEAN ->
+                (scenario.origin() == Scenario.Origin.LEADER || scenario.origin() == Scenario.Origin.FOLLOWER)
+                        && !scenario.reads()
+                        && scenario.bytes() == 16;
+            case FLOOR -> scenario.origin() == Scenario.Origin.LEADER && !scenario.reads() && scenario.bytes() == 16;
         };
     }
 
     Contender start(NodeSetup setup) throws Exception {
         return switch (this) {
-            case MUSTER -> new MusterContender(setup);
-            case BEAN -> new BeanContender(setup);
+            case MUSTER, BASELINE -> new MusterContender(setup);
+            case BEAN, BASELINE_BEAN -> new BeanContender(setup);
             case JGROUPS -> new JGroupsContender(setup);
             case JRAFT -> new JRaftContender(setup);
             case AERON -> new AeronContender(setup);

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jgroups.JChannel;
@@ -31,11 +32,13 @@ import org.jgroups.raft.StateMachine;
 /** jgroups-raft over TCP with its file log. It syncs only with {@code log_use_fsync}, which is off by default. */
 final class JGroupsContender implements Contender, StateMachine {
     /** The default of 1 MB would take several snapshots a second. */
-    private static final long LOG_BYTES = 256L << 20;
+    private static final long LOG_BYTES = SnapshotLoad.ENABLED ? 16L * SnapshotLoad.INTERVAL : 256L << 20;
 
     private static final byte[] READ = {0};
 
     private final AtomicLong count = new AtomicLong();
+    private final AtomicLong snapshots = new AtomicLong();
+    private final Map<Integer, String> rows = SnapshotLoad.rows();
     private final RaftHandle handle;
 
     JGroupsContender(NodeSetup setup) throws Exception {
@@ -109,10 +112,25 @@ final class JGroupsContender implements Contender, StateMachine {
     @Override
     public void readContentFrom(DataInput in) throws IOException {
         count.set(in.readLong());
+        rows.clear();
+        for (int left = in.readInt(); left > 0; left--) {
+            rows.put(in.readInt(), in.readUTF());
+        }
     }
 
     @Override
     public void writeContentTo(DataOutput out) throws IOException {
         out.writeLong(count.get());
+        out.writeInt(rows.size());
+        for (Map.Entry<Integer, String> row : rows.entrySet()) {
+            out.writeInt(row.getKey());
+            out.writeUTF(row.getValue());
+        }
+        snapshots.incrementAndGet();
+    }
+
+    @Override
+    public long snapshots() {
+        return snapshots.get();
     }
 }

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 
 /** Three node processes of one system, with empty data directories. */
 final class ProcessCluster implements AutoCloseable {
@@ -45,14 +46,15 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts the nodes and waits for a leader. */
-    void start(Entrant entrant) throws IOException, InterruptedException {
+    void start(Entrant entrant, String... flags) throws IOException, InterruptedException {
         deleteData();
         for (int i = 0; i < NodeSetup.NODES; i++) {
             Path data = Files.createDirectories(directory.resolve("data").resolve(NodeSetup.id(i)));
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             command.addAll(JVM_FLAGS);
-            command.addAll(List.of("-cp", System.getProperty("java.class.path"), ContenderProcess.class.getName()));
+            command.addAll(List.of(flags));
+            command.addAll(List.of("-cp", entrant.classPath(), ContenderProcess.class.getName()));
             String all = ports.stream().map(port -> "" + port.number()).collect(Collectors.joining(","));
             command.addAll(List.of(entrant.name(), "" + i, all, data.toString()));
             processes.add(
@@ -106,18 +108,55 @@ final class ProcessCluster implements AutoCloseable {
                 ? FrontEnd.load(Integer.parseInt(ask(leader, "port")), scenario, warmUp, length)
                 : Sample.parse(ask(origin, scenario.key() + " " + warmUp + " " + length));
         writes += scenario.reads() ? 0 : sample.calls();
+        checkWrites();
+        return sample;
+    }
+
+    /** Lets writes arrive at random times on all nodes, and returns their latencies in nanoseconds. */
+    Histogram arrivals(int perSecond, Duration warmUp, Duration length) throws IOException {
+        String request = "arrivals " + perSecond / NodeSetup.NODES + " " + warmUp + " " + length;
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            send(i, request);
+        }
+        Histogram all = new Histogram(3);
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            LocalLoad.Arrivals own = LocalLoad.Arrivals.parse(receive(i, request));
+            writes += own.calls();
+            all.add(own.latencies());
+        }
+        checkWrites();
+        return all;
+    }
+
+    /** Returns the number of snapshots that all nodes together have taken so far. */
+    long snapshots() throws IOException {
+        long sum = 0;
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            sum += Long.parseLong(ask(i, "snapshots"));
+        }
+        return sum;
+    }
+
+    private void checkWrites() throws IOException {
         long applied = Long.parseLong(ask(leader, "applied"));
         if (!leads(leader) || applied != writes) {
             throw new IOException("the leader changed, or applied " + applied + " of " + writes + " writes");
         }
-        return sample;
     }
 
     private String ask(int node, String request) throws IOException {
+        send(node, request);
+        return receive(node, request);
+    }
+
+    private void send(int node, String request) throws IOException {
         Process process = processes.get(node);
         process.getOutputStream().write((request + "\n").getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();
-        BufferedReader lines = process.inputReader();
+    }
+
+    private String receive(int node, String request) throws IOException {
+        BufferedReader lines = processes.get(node).inputReader();
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.startsWith(ContenderProcess.ANSWER)) {
                 return line.substring(ContenderProcess.ANSWER.length());

@@ -32,6 +32,8 @@ final class Report {
         report.throughput();
         report.floor();
         report.latency();
+        report.baseline(Entrant.BEAN, Entrant.BASELINE_BEAN);
+        report.baseline(Entrant.MUSTER, Entrant.BASELINE);
         Files.writeString(directory.resolve("comparison.md"), report.text);
         List<Scenario> closed =
                 closedLoops().filter(each -> !results.entrants(each).isEmpty()).toList();
@@ -102,6 +104,15 @@ final class Report {
                         number(results.values(Entrant.BEAN, scenario, Sample::perSecond)),
                         ratio(results.ratios(Entrant.BEAN, scenario, Entrant::isPeer)),
                         ratio(results.ratios(Entrant.BEAN, scenario, Entrant.MUSTER::equals)))));
+    }
+
+    private void baseline(Entrant own, Entrant other) {
+        if (measured(other).findAny().isPresent()) {
+            head(List.of("Calls per second", own.title() + " / baseline"));
+            measured(other)
+                    .forEach(scenario ->
+                            row(List.of(scenario.title(), ratio(results.ratios(own, scenario, other::equals)))));
+        }
     }
 
     private void floor() {
