@@ -27,6 +27,16 @@ final class Access {
         Object get(Object target);
     }
 
+    /** Reads a member of the type {@code long}, also without boxing. */
+    interface LongGetter extends Getter {
+        long getLong(Object target);
+
+        @Override
+        default Object get(Object target) {
+            return getLong(target);
+        }
+    }
+
     /** Sets one field of an object. */
     interface Setter {
         void set(Object target, @Nullable Object value);
@@ -59,7 +69,21 @@ final class Access {
         return getter(open(accessor, LOOKUP::unreflect));
     }
 
+    private static LongGetter longGetter(MethodHandle handle) {
+        MethodHandle get = handle.asType(MethodType.methodType(long.class, Object.class));
+        return target -> {
+            try {
+                return (long) get.invokeExact(target);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
     private static Getter getter(MethodHandle handle) {
+        if (handle.type().returnType() == long.class) {
+            return longGetter(handle);
+        }
         MethodHandle get = handle.asType(MethodType.methodType(Object.class, Object.class));
         return target -> {
             try {

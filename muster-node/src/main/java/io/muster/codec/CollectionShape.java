@@ -31,7 +31,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         if (out.canWait(count) && inner.isPlain()) {
             Collection<Object> held = Arrays.asList(value.toArray());
             out.later(rest -> write(rest, held, count));
-        } else {
+        } else if (count > 0) {
             write(out, value, count);
         }
         out.end();

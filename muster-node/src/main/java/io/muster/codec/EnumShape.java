@@ -12,6 +12,7 @@ import java.util.TreeMap;
 final class EnumShape<E extends Enum<E>> implements Shape<E> {
     private final Class<E> type;
     private final Map<String, E> byName = new HashMap<>();
+    private final PackedNames<E> known = new PackedNames<>();
     private final byte[][] packedNames;
     private final long[] digests;
 
@@ -32,6 +33,7 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
             names.accepted().forEach(name -> byName.put(name, constant));
             packedNames[constant.ordinal()] = Members.packed(names.stored());
             digests[constant.ordinal()] = Digests.of(names.stored());
+            known.add(packedNames[constant.ordinal()], constant);
         }
     }
 
@@ -51,6 +53,10 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
 
     @Override
     public E read(Unpacker in) {
+        E usual = known.take(in);
+        if (usual != null) {
+            return usual;
+        }
         String name = in.string();
         E constant = byName.get(name);
         if (constant == null) {

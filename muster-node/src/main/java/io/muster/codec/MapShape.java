@@ -32,7 +32,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
             Map<Object, Object> held =
                     value instanceof LargeMap<Object, Object> large ? large.freeze() : Pairs.of(value);
             out.later(rest -> write(rest, held, count));
-        } else {
+        } else if (count > 0) {
             write(out, value, count);
         }
         out.end();
@@ -125,6 +125,9 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     public long digest(Map<Object, Object> value, int depth) {
         int below = Digests.below(depth);
         long sum = value.size();
+        if (sum == 0) {
+            return Digests.mix(0);
+        }
         for (Map.Entry<Object, Object> entry : value.entrySet()) {
             long digest = Digests.then(key.fold(entry.getKey(), below), inner.fold(entry.getValue(), below));
             sum = kind.ordered() ? Digests.then(sum, digest) : sum + Digests.mix(digest);

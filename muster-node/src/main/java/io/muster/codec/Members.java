@@ -1,7 +1,6 @@
 package io.muster.codec;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes the named members of a record, class or exception as a map, and decodes them by name. */
 final class Members {
+    private static final Shape<?> LONG = Objects.requireNonNull(Scalars.of(long.class));
+
+    /** Stands for a decoded null until all members have been read. */
+    private static final Object NULL = new Object();
+
     private final String owner;
     private final Member[] list;
     private final Map<String, Integer> indexes = new HashMap<>();
@@ -24,10 +28,15 @@ final class Members {
     private final @Nullable RemovedMembers removed;
 
     /**
-     * The indexes of the fields that were added after a release, as marked by {@link Added}. Such a field is not
+     * Which fields were added after a release, as marked by {@link Added}. Such a field is not
      * encoded while it has its default value.
      */
-    private final BitSet added;
+    private final boolean[] added;
+
+    private final boolean anyAdded;
+
+    /** The getters of the members that are encoded as a {@code long}, which most rows have many of; else null. */
+    private final Access.@Nullable LongGetter[] numbers;
 
     /**
      * A field or record component, with its names, its accessors and the encoder of its type.
@@ -75,11 +84,18 @@ final class Members {
     }
 
     Members(String owner, List<Member> members, @Nullable RemovedMembers removed, BitSet added) {
-        this.added = added;
+
         this.owner = owner;
         this.removed = removed;
         this.list = members.toArray(Member[]::new);
+        this.anyAdded = !added.isEmpty();
+        this.added = new boolean[list.length];
+        this.numbers = new Access.@Nullable LongGetter[list.length];
         for (int i = 0; i < list.length; i++) {
+            this.added[i] = added.get(i);
+            if (LONG.equals(list[i].shape()) && list[i].getter() instanceof Access.LongGetter number) {
+                numbers[i] = number;
+            }
             for (String name : list[i].names().accepted()) {
                 indexes.put(name, i);
             }
@@ -124,14 +140,26 @@ final class Members {
      *     create during decoding
      */
     void write(Packer out, Object target, @Nullable Object initial) {
-        Member[] present = present(target);
-        out.map(present.length);
-        for (Member member : present) {
-            out.raw(member.packed().bytes());
+        out.map(list.length - omitted(target));
+        Tracker tracker = out.tracker();
+        for (int i = 0; i < list.length; i++) {
+            Member member = list[i];
             try {
-                Object there = initial == null ? null : member.getter().get(initial);
+                Access.LongGetter number = numbers[i];
+                if (number != null && tracker == null) {
+                    long value = number.getLong(target);
+                    if (value != 0 || !added[i]) {
+                        out.raw(member.packed().bytes());
+                        out.integer(value);
+                    }
+                    continue;
+                }
                 Object value = member.getter().get(target);
-                Tracker tracker = out.tracker();
+                if (added[i] && isDefault(member, value)) {
+                    continue;
+                }
+                out.raw(member.packed().bytes());
+                Object there = initial == null ? null : member.getter().get(initial);
                 Access.Getter field = member.field();
                 if (tracker != null && field != null && value != null) {
                     tracker.behindAccessor(field.get(target));
@@ -144,21 +172,26 @@ final class Members {
         out.end();
     }
 
-    private Member[] present(Object target) {
-        if (added.isEmpty()) {
-            return list;
-        }
-        Member[] present = new Member[list.length];
+    private int omitted(Object target) {
         int count = 0;
-        for (int i = 0; i < list.length; i++) {
-            Member member = list[i];
-            if (!added.get(i)
-                    || !Objects.equals(
-                            member.getter().get(target), member.shape().missing())) {
-                present[count++] = member;
+        for (int i = 0; anyAdded && i < list.length; i++) {
+            if (added[i] && isDefault(i, target)) {
+                count++;
             }
         }
-        return Arrays.copyOf(present, count);
+        return count;
+    }
+
+    private boolean isDefault(int index, Object target) {
+        Access.LongGetter number = numbers[index];
+        return number != null
+                ? number.getLong(target) == 0
+                : isDefault(list[index], list[index].getter().get(target));
+    }
+
+    private static boolean isDefault(Member member, @Nullable Object value) {
+        Object missing = member.shape().missing();
+        return missing == null ? value == null : Objects.equals(value, missing);
     }
 
     /**
@@ -170,8 +203,16 @@ final class Members {
         long sum = 0;
         for (int i = 0; i < list.length; i++) {
             Member member = list[i];
+            Access.LongGetter number = numbers[i];
+            if (number != null) {
+                long value = number.getLong(target);
+                sum += value == 0 && added[i]
+                        ? 0
+                        : 1 + Digests.then(member.packed().digest(), Digests.mix(value));
+                continue;
+            }
             Object value = member.getter().get(target);
-            if (!added.get(i) || !Objects.equals(value, member.shape().missing())) {
+            if (!added[i] || !isDefault(member, value)) {
                 sum += 1 + Digests.then(member.packed().digest(), member.shape().fold(value, below));
             }
         }
@@ -222,19 +263,20 @@ final class Members {
      */
     @Nullable
     Object[] read(Unpacker in, @Nullable Object initial) {
-        return read(in, initial, new boolean[list.length]);
+        return read(in, initial, null);
     }
 
-    /** Does the same, and marks in {@code seen} the members that the data has. */
+    /** Does the same, and marks in {@code seen}, unless it is null, the members that the data has. */
     @Nullable
-    Object[] read(Unpacker in, @Nullable Object initial, boolean[] seen) {
+    Object[] read(Unpacker in, @Nullable Object initial, boolean @Nullable [] seen) {
         @Nullable Object[] values = new @Nullable Object[list.length];
         int pairs = in.map();
         List<String> unknown = null;
+        int next = 0;
         for (int i = 0; i < pairs; i++) {
-            // The members are usually in our own order, and comparing bytes avoids decoding the name.
-            String name = i < list.length && in.skips(list[i].packed().bytes()) ? null : in.string();
-            int index = name == null ? i : indexes.getOrDefault(name, -1);
+            int expected = skipName(in, next);
+            String name = expected < 0 ? in.string() : null;
+            int index = name == null ? expected : indexes.getOrDefault(name, -1);
             if (index < 0) {
                 if (removed != null && name != null) {
                     unknown = unknown == null ? new ArrayList<>() : unknown;
@@ -243,27 +285,49 @@ final class Members {
                 } else {
                     in.skip();
                 }
-            } else if (seen[index]) {
+            } else if (values[index] != null) {
                 throw in.malformed(owner + "." + list[index].name() + " occurs twice");
             } else {
                 Member member = list[index];
-                seen[index] = true;
+                next = index + 1;
                 Object present = initial == null ? null : member.getter().get(initial);
-                values[index] = in.value(member.shape(), present);
+                values[index] = Objects.requireNonNullElse(in.value(member.shape(), present), NULL);
             }
         }
         in.end();
         if (removed != null && unknown != null) {
-            removed.check(in, unknown, unseen(seen));
+            removed.check(in, unknown, unseen(values));
         }
         for (int i = 0; i < list.length; i++) {
-            if (!seen[i]) {
+            if (seen != null) {
+                seen[i] = values[i] != null;
+            }
+            if (values[i] == NULL) {
+                values[i] = null;
+            } else if (values[i] == null) {
                 values[i] = initial == null
                         ? list[i].shape().missing()
                         : list[i].getter().get(initial);
             }
         }
         return values;
+    }
+
+    /**
+     * Consumes the name of the member at an index, or of a later one if those before it may be omitted. The members are
+     * usually in this order, and comparing bytes avoids decoding the name.
+     *
+     * @return the index of that member, or -1 if nothing was consumed
+     */
+    private int skipName(Unpacker in, int from) {
+        for (int i = from; i < list.length; i++) {
+            if (in.skips(list[i].packed().bytes())) {
+                return i;
+            } else if (!added[i]) {
+                break;
+            }
+        }
+        return -1;
     }
 
     /** Copies all members that have setters between two instances of the class. */
@@ -276,10 +340,10 @@ final class Members {
         }
     }
 
-    private List<String> unseen(boolean[] seen) {
+    private List<String> unseen(@Nullable Object[] values) {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < list.length; i++) {
-            if (!seen[i]) {
+            if (values[i] == null) {
                 names.add(list[i].name());
             }
         }

@@ -93,6 +93,13 @@ public final class Packer {
         this.frozen = frozen;
     }
 
+    /** Creates an empty packer that overwrites a buffer. */
+    Packer(byte[] buffer) {
+        this.buffer = buffer;
+        sink = null;
+        frozen = null;
+    }
+
     /** Creates a packer for a trial run over a state field. */
     Packer(Tracker tracker) {
         buffer = new byte[1024];
@@ -109,6 +116,11 @@ public final class Packer {
     /** Returns the number of buffered bytes. */
     public int size() {
         return size;
+    }
+
+    /** Returns the buffer, which may have replaced the first one. */
+    byte[] buffer() {
+        return buffer;
     }
 
     /** Returns a copy of the buffered bytes. */

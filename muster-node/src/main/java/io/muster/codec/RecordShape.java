@@ -102,12 +102,12 @@ final class RecordShape implements Shape<Object> {
     @Override
     public Object read(Unpacker in) {
         long position = in.position();
-        boolean[] stored = new boolean[members.count()];
-        @Nullable Object[] values = members.read(in, null, stored);
         Restorer restorer = in.restorer();
+        boolean[] stored = restorer == null ? null : new boolean[members.count()];
+        @Nullable Object[] values = members.read(in, null, stored);
         try {
             // A constructor may copy an argument, but the field may since have been given another object.
-            return restorer == null
+            return restorer == null || stored == null
                     ? factory.make(values)
                     : restore.make(restorer, values, stored, mutable || restorer.hasNotes());
         } catch (RuntimeException e) {

@@ -13,6 +13,7 @@ final class SumShape implements Shape<Object> {
     private final String name;
     private final Map<Class<?>, Variant> byClass = new HashMap<>();
     private final Map<String, Variant> byName = new HashMap<>();
+    private final PackedNames<Variant> packedNames = new PackedNames<>();
     private final Map<Class<?>, Shape<Object>> shapes = new LinkedHashMap<>();
 
     // The cached result of isPlain(), or null. Racing threads may compute it twice.
@@ -37,6 +38,7 @@ final class SumShape implements Shape<Object> {
             Names names = Names.of(type);
             Variant variant = new Variant(Members.packed(names.stored()), Digests.of(names.stored()), shape);
             byClass.put(type, variant);
+            packedNames.add(variant.packedName(), variant);
             names.accepted().forEach(accepted -> byName.put(accepted, variant));
         });
     }
@@ -75,15 +77,20 @@ final class SumShape implements Shape<Object> {
         if (in.array() != 2) {
             throw in.malformed("name and body of a " + name + " expected");
         }
+        Variant usual = packedNames.take(in);
+        Object value = (usual != null ? usual : variantNamed(in)).shape().read(in);
+        in.end();
+        return value;
+    }
+
+    private Variant variantNamed(Unpacker in) {
         String simple = in.string();
         Variant variant = byName.get(simple);
         if (variant == null) {
             throw in.malformed(name + " does not permit " + simple + ". If it was renamed, add @Formerly(\"" + simple
                     + "\") to the new class; otherwise restore it");
         }
-        Object value = variant.shape().read(in);
-        in.end();
-        return value;
+        return variant;
     }
 
     @Override

@@ -13,15 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type
  */
 public final class TypeCodec<T> {
-    private static final int CAPACITY_MAX = 128;
+
     private static final int JSON_MAX = 4 << 20;
 
     private final Type type;
     private final String where;
     private final Shape<T> shape;
     private final boolean immutable;
-    // The initial size of a buffer. It is only a hint, so races are harmless.
-    private int capacity;
+
     // The cached result of sensitiveFields(), or null. Racing threads may compute it twice.
     private volatile @Nullable Set<String> sensitiveFields;
 
@@ -49,7 +48,21 @@ public final class TypeCodec<T> {
      *     order
      */
     public byte[] encode(@Nullable T value) {
-        return encode(value, SortOrders.Policy.REFUSE, new Packer(capacity));
+        return encode(value, SortOrders.Policy.REFUSE, new Packer(SpareBuffers.take()));
+    }
+
+    /**
+     * Returns the length of the result of {@link #encode}.
+     *
+     * @throws NotEncodableException if {@link #encode} would throw it
+     */
+    public int size(@Nullable T value) {
+        Packer out = new Packer(SpareBuffers.take());
+        out.sortOrders(SortOrders.Policy.REFUSE);
+        out.beSorted();
+        write(out, value);
+        SpareBuffers.give(out.buffer());
+        return out.size();
     }
 
     /**
@@ -59,7 +72,7 @@ public final class TypeCodec<T> {
      * @throws NotEncodableException if the value cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable T value) {
-        return encode(value, SortOrders.Policy.IGNORE, new Packer(capacity));
+        return encode(value, SortOrders.Policy.IGNORE, new Packer(SpareBuffers.take()));
     }
 
     /**
@@ -69,7 +82,7 @@ public final class TypeCodec<T> {
      * @throws MalformedValueException if the bytes are not a value of this type
      */
     public byte[] withFormerJson(byte[] encoded) {
-        Packer out = new Packer(capacity);
+        Packer out = new Packer(SpareBuffers.take());
         out.useFormerJson();
         return encode(decode(encoded), SortOrders.Policy.IGNORE, out);
     }
@@ -78,11 +91,9 @@ public final class TypeCodec<T> {
         out.sortOrders(policy);
         out.beSorted();
         write(out, value);
-        int needed = Math.min(CAPACITY_MAX, out.size() + Long.BYTES);
-        if (needed > capacity) {
-            capacity = needed;
-        }
-        return out.toByteArray();
+        byte[] encoded = out.toByteArray();
+        SpareBuffers.give(out.buffer());
+        return encoded;
     }
 
     /**

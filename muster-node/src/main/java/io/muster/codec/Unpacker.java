@@ -185,6 +185,12 @@ public final class Unpacker {
         return Format.of(bytes[at + offset] & 0xff);
     }
 
+    /** Returns the next byte without consuming it. */
+    int peekByte() {
+        need(1);
+        return bytes[at];
+    }
+
     /** Returns whether an array of two elements is next. */
     boolean pairIsNext() {
         return has(1) && bytes[at] == (byte) 0x92;
@@ -264,7 +270,7 @@ public final class Unpacker {
                 return Utf8.decode(bytes, from, length, origin + from);
             }
         }
-        return new String(bytes, from, length, StandardCharsets.US_ASCII);
+        return length == 0 ? "" : new String(bytes, from, length, StandardCharsets.ISO_8859_1);
     }
 
     private int stringLength() {
