@@ -7,6 +7,7 @@ import io.muster.codec.Unpacker;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +24,34 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the row type
  */
 public final class Table<K, V> extends Rows {
+    /** The number of later changes after which a row is hashed. A power of two. */
+    private static final int UNHASHED_MAX = 64;
+
     private final TypeCodec<K> keys;
     private final TypeCodec<V> values;
     private final LargeMap<K, Stored<V>> rows = new LargeMap<>();
     private final List<Index<K, V>> indexes = new ArrayList<>();
+
+    // The latest rows and their keys. Most rows are replaced or removed soon, and so are never hashed.
+    private final List<@Nullable Stored<V>> unhashed = new ArrayList<>(Collections.nCopies(UNHASHED_MAX, null));
+    private final List<@Nullable K> unhashedKeys = new ArrayList<@Nullable K>(Collections.nCopies(UNHASHED_MAX, null));
+    private int nextUnhashed;
+
+    /** The sum of the shares of the other rows. */
     private long digest;
 
     /** A row with its share of the digest, so that replacing or removing it hashes nothing. */
-    private record Stored<V>(V row, long digest) {}
+    private static final class Stored<V> {
+        final V row;
+
+        /** Until the row is hashed, its position among the unhashed rows. */
+        long digest;
+
+        Stored(V row, int position) {
+            this.row = row;
+            this.digest = position;
+        }
+    }
 
     /**
      * Data that is derived from the rows and not saved. Its content must not depend on the order of the changes.
@@ -66,9 +87,33 @@ public final class Table<K, V> extends Rows {
 
     /** Inserts or replaces a row, and returns the previous one or null. */
     public @Nullable V put(K key, V row) {
-        Stored<V> after = new Stored<>(row, Tables.mix(keys.digest(key), values.digest(row)));
-        digest += after.digest;
+        int position = nextUnhashed++ & (UNHASHED_MAX - 1);
+        hash(position);
+        Stored<V> after = new Stored<>(row, position);
+        unhashed.set(position, after);
+        unhashedKeys.set(position, key);
         return replaced(key, rows.put(key, after), row);
+    }
+
+    private void hash(int position) {
+        Stored<V> stored = unhashed.get(position);
+        if (stored != null) {
+            stored.digest = Tables.mix(keys.digest(unhashedKeys.get(position)), values.digest(stored.row));
+            digest += stored.digest;
+            unhashed.set(position, null);
+            unhashedKeys.set(position, null);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a hashed row's digest may look like a position
+    private void subtract(Stored<V> stored) {
+        int position = (int) stored.digest & (UNHASHED_MAX - 1);
+        if (unhashed.get(position) == stored) {
+            unhashed.set(position, null);
+            unhashedKeys.set(position, null);
+        } else {
+            digest -= stored.digest;
+        }
     }
 
     /** Removes a row, and returns it or null. */
@@ -89,15 +134,21 @@ public final class Table<K, V> extends Rows {
 
     private @Nullable V replaced(K key, @Nullable Stored<V> stored, @Nullable V after) {
         V before = stored == null ? null : stored.row;
-        digest -= stored == null ? 0 : stored.digest;
+        if (stored != null) {
+            subtract(stored);
+        }
         for (int i = 0; i < indexes.size(); i++) {
             indexes.get(i).changed(key, before, after);
         }
         return before;
     }
 
+    /** Several readers may call this at once, but not during a change. */
     @Override
-    protected long digest() {
+    protected synchronized long digest() {
+        for (int position = 0; position < UNHASHED_MAX; position++) {
+            hash(position);
+        }
         return digest;
     }
 

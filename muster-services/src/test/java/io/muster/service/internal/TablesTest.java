@@ -3,11 +3,13 @@ package io.muster.service.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.codec.TypeCodec;
 import io.muster.service.LogEntry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class TablesTest {
@@ -41,5 +43,29 @@ class TablesTest {
 
         tables.load(new ByteArrayInputStream(backup));
         assertTrue(tables.tokens().next(LogEntry.at(1)) > lost);
+    }
+
+    @Test
+    void theDigestIsThatOfThePresentRowsWheneverItIsAskedFor() {
+        TypeCodec<Long> codec = ServiceCodecs.of(Long.class);
+        Table<Long, Long> table = new Tables().table("table", Long.class, Long.class);
+        Random random = new Random(1);
+        for (int change = 0; change < 20_000; change++) {
+            long key = random.nextInt(random.nextBoolean() ? 5 : 500);
+            if (random.nextInt(3) == 0) {
+                table.remove(key);
+            } else {
+                table.put(key, random.nextLong());
+            }
+            if (random.nextInt(200) == 0) {
+                assertEquals(
+                        table.rows().entrySet().stream()
+                                .mapToLong(row -> Tables.mix(codec.digest(row.getKey()), codec.digest(row.getValue())))
+                                .sum(),
+                        table.digest());
+            }
+        }
+        table.clear();
+        assertEquals(0, table.digest());
     }
 }
