@@ -19,7 +19,7 @@
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
-#   bench.sh jobs [rounds]       jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
+#   bench.sh jobs [rounds [throughput]] jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
 # The systems baseline and baseline_bean run another build of Muster: set BENCH_BASELINE to its class path.
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.

@@ -1,6 +1,7 @@
 package io.muster.bench;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.ThreadMXBean;
 import io.muster.testing.process.Await;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -22,8 +24,9 @@ import java.util.stream.LongStream;
  * Compares trivial jobs with those of another engine, in interleaved rounds. Then it measures what a backlog and stored
  * schedules cost an idle cluster, and how fast a short and a long backlog are worked off.
  *
- * <p>Arguments: a directory for the data, then optionally the number of rounds. The entry point is {@code
- * DbSchedulerJobs}, which only the Maven profile {@code db-scheduler} compiles.
+ * <p>Arguments: a directory for the data, then optionally the number of rounds and the word {@code throughput}, which
+ * leaves out all but the comparison of the rates. The entry point is {@code DbSchedulerJobs}, which only the Maven
+ * profile {@code db-scheduler} compiles.
  */
 final class JobBenchmark {
     private static final int JOBS = 10_000;
@@ -31,17 +34,20 @@ final class JobBenchmark {
     private static final int BACKLOG = 100_000;
     private static final int SCHEDULES = 10_000;
     private static final int DEQUEUED = 3000;
+    private static final Duration WARM_UP = Duration.ofSeconds(65);
     private static final Duration IDLE = Duration.ofSeconds(15);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Semaphore STARTED = new Semaphore(0);
 
     private final Path directory;
     private final int rounds;
+    private final boolean onlyThroughput;
     private long lastId;
 
-    private record Sample(double perSecond, double medianMillis) {}
+    private record Sample(double perSecond, long bytes, double medianMillis) {}
 
-    private JobBenchmark(Path directory, int rounds) {
+    private JobBenchmark(Path directory, int rounds, boolean onlyThroughput) {
+        this.onlyThroughput = onlyThroughput;
         this.directory = directory;
         this.rounds = rounds;
     }
@@ -53,27 +59,34 @@ final class JobBenchmark {
     /** Runs everything, and prints each round and the medians. */
     static void run(String[] arguments, Callable<JobRunner> other) throws Exception {
         if (arguments.length < 1
-                || arguments.length > 2
-                || (arguments.length == 2 && !arguments[1].matches("[1-9]\\d?"))) {
-            System.err.println("usage: bench.sh jobs [ROUNDS]");
+                || arguments.length > 3
+                || (arguments.length > 1 && !arguments[1].matches("[1-9]\\d?"))
+                || (arguments.length > 2 && !arguments[2].equals("throughput"))) {
+            System.err.println("usage: bench.sh jobs [ROUNDS [throughput]]");
             System.exit(2);
         }
         var benchmark = new JobBenchmark(
                 Path.of(arguments[0], "jobs-" + System.currentTimeMillis()),
-                arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5);
+                arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5,
+                arguments.length > 2);
         try (var muster = new MusterJobs(benchmark.directory)) {
             try (JobRunner peer = other.call()) {
                 benchmark.compare(muster, peer);
             }
-            benchmark.scale(muster);
+            if (!benchmark.onlyThroughput) {
+                benchmark.scale(muster);
+            }
         }
     }
 
     private void compare(JobRunner muster, JobRunner peer) throws InterruptedException, TimeoutException {
+        warmUp(peer);
+        warmUp(muster);
         List<Double> rates = new ArrayList<>();
+        List<Double> bytes = new ArrayList<>();
         List<Double> latencies = new ArrayList<>();
-        // The rounds up to 0 warm both engines up, and outlast the balancing of the shards.
-        for (int round = -2; round <= rounds; round++) {
+        // Round 0 is not counted, because the first engine has been idle and neither has run single jobs.
+        for (int round = 0; round <= rounds; round++) {
             boolean musterFirst = round % 2 != 0;
             Sample first = measure(musterFirst ? muster : peer);
             Sample second = measure(musterFirst ? peer : muster);
@@ -81,31 +94,56 @@ final class JobBenchmark {
             Sample theirs = musterFirst ? second : first;
             if (round > 0) {
                 rates.add(ours.perSecond() / theirs.perSecond());
+                bytes.add((double) ours.bytes());
                 latencies.add(ours.medianMillis() / theirs.medianMillis());
-                print(
-                        "round %d: Muster %.0f jobs/s, %.2f ms; %s %.0f jobs/s, %.2f ms",
-                        round,
-                        ours.perSecond(),
-                        ours.medianMillis(),
-                        peer.name(),
-                        theirs.perSecond(),
-                        theirs.medianMillis());
+                print("round %d: Muster %s; %s %s", round, describe(ours), peer.name(), describe(theirs));
             }
         }
         print(
-                "median Muster / %s: jobs/s %.2f, time from enqueue to start %.2f",
-                peer.name(), median(rates), median(latencies));
+                "median Muster / %s: jobs/s %.2f (%.2f to %.2f)",
+                peer.name(), median(rates), Collections.min(rates), Collections.max(rates));
+        print(
+                "median allocation for a job on three nodes: %.1f kB (%.1f to %.1f)",
+                median(bytes) / 1000, Collections.min(bytes) / 1000, Collections.max(bytes) / 1000);
+        if (!onlyThroughput) {
+            print("median Muster / %s: time from enqueue to start %.2f", peer.name(), median(latencies));
+        }
     }
 
-    /** The rate counts from the enqueue to the last durable end. */
-    private Sample measure(JobRunner engine) throws InterruptedException, TimeoutException {
-        STARTED.drainPermits();
+    private String describe(Sample sample) {
+        return String.format(
+                        Locale.ROOT, "%.0f jobs/s, %.1f kB in this JVM", sample.perSecond(), sample.bytes() / 1000.0)
+                + (onlyThroughput ? "" : String.format(Locale.ROOT, ", %.2f ms", sample.medianMillis()));
+    }
+
+    /** The compiler shares the cores with the load, so both engines take long to reach their rates. */
+    private void warmUp(JobRunner engine) throws InterruptedException, TimeoutException {
         long begin = System.nanoTime();
+        while (System.nanoTime() - begin < WARM_UP.toNanos()) {
+            runBulk(engine);
+        }
+    }
+
+    private void runBulk(JobRunner engine) throws InterruptedException, TimeoutException {
+        STARTED.drainPermits();
         engine.enqueueAll(ids(JOBS));
         awaitStarts(JOBS);
         Await.until("all jobs have ended", TIMEOUT, engine::idle);
+    }
+
+    /** The rate counts from the enqueue to the last durable end. The allocation includes the expiry of the jobs. */
+    private Sample measure(JobRunner engine) throws InterruptedException, TimeoutException {
+        ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long allocated = threads.getTotalThreadAllocatedBytes();
+        long begin = System.nanoTime();
+        runBulk(engine);
         double perSecond = JOBS * 1e9 / (System.nanoTime() - begin);
         Thread.sleep(Duration.ofMillis(1200));
+        long bytes = (threads.getTotalThreadAllocatedBytes() - allocated) / JOBS;
+        return new Sample(perSecond, bytes, onlyThroughput ? Double.NaN : medianMillisToStart(engine));
+    }
+
+    private double medianMillisToStart(JobRunner engine) throws InterruptedException, TimeoutException {
         STARTED.drainPermits();
         List<Double> millis = new ArrayList<>();
         try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -118,7 +156,7 @@ final class JobBenchmark {
                 Thread.sleep(Duration.ofMillis(5));
             }
         }
-        return new Sample(perSecond, median(millis));
+        return median(millis);
     }
 
     private void scale(MusterJobs muster) throws InterruptedException, TimeoutException, IOException {
