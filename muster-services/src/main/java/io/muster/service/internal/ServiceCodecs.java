@@ -29,7 +29,7 @@ public final class ServiceCodecs {
 
         @Override
         public Bytes decode(byte[] bytes) {
-            return Bytes.of(bytes);
+            return bytes.length == 0 ? Bytes.EMPTY : Bytes.of(bytes);
         }
     }
 }

@@ -152,7 +152,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Returns the size of a command, without the few dozen bytes that the shard adds. */
     public int size(C command) {
-        return part.encode(command).size();
+        return part.commands().size(command);
     }
 
     /** Runs a query on this node's replica, without any check or wait; empty without a replica. For metrics. */

@@ -10,10 +10,10 @@ import java.util.IdentityHashMap;
 final class StepFailures {
     private static final int WRAPPERS_MAX = 5;
 
-    private final IdentityHashMap<Throwable, Integer> slots = new IdentityHashMap<>();
-    private final IdentityHashMap<Throwable, Integer> failedCompensations = new IdentityHashMap<>();
+    private final IdentityHashMap<Throwable, Integer> slots = new IdentityHashMap<>(0);
+    private final IdentityHashMap<Throwable, Integer> failedCompensations = new IdentityHashMap<>(0);
     /** The failed step behind each rebuilt exception of an activity. */
-    private final IdentityHashMap<Throwable, ActivityFailedException> rebuilt = new IdentityHashMap<>();
+    private final IdentityHashMap<Throwable, ActivityFailedException> rebuilt = new IdentityHashMap<>(0);
 
     /** Returns the activity's own exception if the code catches that, and otherwise the failure of the step. */
     Exception ofActivity(ActivityType activity, Fault fault, int attempts, int slot, boolean compensating) {

@@ -271,7 +271,7 @@ final class LiveSteps extends ReplaySteps {
         Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
                 ? null
                 : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
-        boolean pure = row == null && queue.isEmpty() && mayRunAhead(slot) && level() >= 3;
+        boolean pure = row == null && mayRunAhead(slot, queue) && level() >= 3;
         if (writer.beginsCompensations() || (!pure && !writer.held().isEmpty())) {
             write(new JournalCommand.Unchanged());
         }

@@ -263,13 +263,15 @@ abstract class ReplaySteps implements Steps {
 
     @Override
     public final int awaitedActivity(ActivityType type, Bytes arguments) {
-        pureAt = type.options().pure() ? next : -1;
+        // A job ends right after its only step, so the entry of its end commits the result as early as any other.
+        pureAt = type.options().pure() || workflow.job() ? next : -1;
         return activity(type, arguments);
     }
 
     /** Returns whether the code may use a result before its commit. No task has the step, so no {@code any} sees it. */
-    final boolean mayRunAhead(int slot) {
+    final boolean mayRunAhead(int slot, String queue) {
         return slot == pureAt
+                && (queue.isEmpty() || workflow.job())
                 && slot >= length()
                 && shieldedAt < 0
                 && execution().cancel() == Execution.Cancel.NONE;

@@ -92,8 +92,10 @@ public final class Attachments {
         /** Returns the requests and the published values, which callers may wait for, or null if there are none. */
         @Nullable
         Kept forCallers() {
-            Kept kept = new Kept(new Annex(annex.published(), List.of()), requests, List.of(), null);
-            return kept.equals(NONE) ? null : kept;
+            if (requests.isEmpty() && annex.published().isEmpty()) {
+                return null;
+            }
+            return new Kept(new Annex(annex.published(), List.of()), requests, List.of(), null);
         }
 
         /** Returns the request with an id, or null. */
@@ -227,7 +229,15 @@ public final class Attachments {
     /** Returns the data of an open execution as a closed one keeps it, or null if there is none. */
     @Nullable
     Kept kept(RunKey key, long serial, List<JournalTables.Signal> unread) {
-        ForRetry progress = new ForRetry(former.of(key), checkpoints(serial));
+        List<FormerSteps.Step> steps = former.of(key);
+        if (steps.isEmpty()
+                && unread.isEmpty()
+                && checkpointKeys.isEmpty()
+                && annexes.find(key) == null
+                && !requestIds.containsKey(key)) {
+            return null;
+        }
+        ForRetry progress = new ForRetry(steps, checkpoints(serial));
         Kept kept = new Kept(annex(key), requests(key), unread, progress.equals(ForRetry.NONE) ? null : progress);
         return kept.equals(Kept.NONE) ? null : kept;
     }

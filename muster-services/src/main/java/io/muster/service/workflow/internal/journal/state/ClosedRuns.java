@@ -175,7 +175,7 @@ public final class ClosedRuns extends Rows {
         Attachments.Kept staying = terms == null ? null : copy.kept().forCallers();
         boolean droppable = !copy.slots().isEmpty() || run.hasDetails() || !Objects.equals(copy.attached(), staying);
         boolean slims = droppable && terms != null && terms.rank() != Terms.Rank.FAILURE;
-        int slimSize = slims ? BODIES.encode(copy.slim()).length : 0;
+        int slimSize = slims ? BODIES.size(copy.slim()) : 0;
         Listing listing =
                 new Listing(run.origin().started(), run.extras().given().attributes());
         add(new Row(key, run.state(), expires, droppable, body, listed ? listing : null, terms, slimSize), listing);

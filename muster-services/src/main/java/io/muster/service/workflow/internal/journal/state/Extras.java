@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,14 +175,21 @@ public record Extras(
     /** Returns the form in a row. */
     @Nullable
     Extras stored() {
-        return equals(NONE) ? null : this;
+        return given.admission() == null && equals(NONE) ? null : this;
     }
 
     long weight() {
-        long characters = Stream.concat(given.attributes().entrySet().stream(), given.context().entrySet().stream())
-                .mapToLong(entry ->
-                        100L + entry.getKey().length() + entry.getValue().length())
-                .sum();
+        long characters = weight(given.attributes()) + weight(given.context());
         return 100 + 80L * earlierRounds.size() + characters + SearchIndex.weight(given.attributes());
+    }
+
+    private static long weight(SortedMap<String, String> texts) {
+        return texts.isEmpty()
+                ? 0
+                : texts.entrySet().stream()
+                        .mapToLong(entry -> 100L
+                                + entry.getKey().length()
+                                + entry.getValue().length())
+                        .sum();
     }
 }
