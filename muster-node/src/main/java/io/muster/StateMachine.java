@@ -63,7 +63,7 @@ public interface StateMachine<C, R extends @Nullable Object> {
     /**
      * Writes the whole state. No command is applied meanwhile, so keep a large state in a {@link LargeMap} or override
      * {@link #freeze}. This method is also called once at startup, followed by {@link #load}, to detect errors early.
-     * It may be called twice for one snapshot.
+     * It may be called up to three times for one snapshot.
      *
      * @param out receives the state as named parts
      */

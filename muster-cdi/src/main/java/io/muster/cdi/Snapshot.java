@@ -11,7 +11,7 @@ import java.lang.annotation.Target;
  * codec does not support or that are larger than memory. Muster saves all other fields itself.
  *
  * <p>The method takes a {@link io.muster.spi.SnapshotOut}, returns {@code void}, is not public and must not change
- * state. Muster calls it once at startup on the empty bean, and once or twice for each snapshot. No write runs during
+ * state. Muster calls it once at startup on the empty bean, and one to three times per snapshot. No write runs during
  * the call. The {@link Restore} method reads the data back.
  */
 @Documented

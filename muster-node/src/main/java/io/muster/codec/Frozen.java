@@ -54,7 +54,11 @@ public final class Frozen implements StateWriter {
                 throw e;
             }
         }
-        return frozen.full() ? null : frozen;
+        if (frozen.full()) {
+            StateFindings.addLarge(frozen.place);
+            return null;
+        }
+        return frozen;
     }
 
     private boolean full() {

@@ -23,6 +23,8 @@ public final class StateFindings implements AutoCloseable {
     // A capture that outgrows the memory is repeated to the disk, and then needs the same survey.
     private List<LiveState> surveyed = List.of();
     private @Nullable StateSurvey survey;
+    private boolean brief;
+    private @Nullable String largeField;
 
     private StateFindings(boolean inspects, @Nullable String olderMember) {
         this.inspects = inspects;
@@ -60,6 +62,25 @@ public final class StateFindings implements AutoCloseable {
             current.surveyed = states;
         }
         return current.survey;
+    }
+
+    /** Makes the capture fail as soon as it proves to be large, instead of surveying the whole state. */
+    public void giveUpIfLarge() {
+        brief = true;
+    }
+
+    /** Records the field at which a capture has become too large to be brief. Returns whether it must give up. */
+    static boolean addLarge(String field) {
+        StateFindings current = CURRENT.get();
+        if (current != null && current.largeField == null) {
+            current.largeField = field;
+        }
+        return current != null && current.brief;
+    }
+
+    /** Returns the field at which the capture has become too large to be brief, or null if it has not. */
+    public @Nullable String largeField() {
+        return largeField;
     }
 
     static boolean inspects() {

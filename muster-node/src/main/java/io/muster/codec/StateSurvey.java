@@ -24,6 +24,9 @@ final class StateSurvey implements LiveState.Survey {
     /** The number of values of each field that an inspection examines. */
     static final int INSPECTED_MAX = 10_000;
 
+    /** The number of mutable objects from which a survey takes so long that callers would notice it. */
+    private static final int BRIEF_MAX = 50_000;
+
     private final Purpose purpose;
     private final Wrappers wrappers = new Wrappers();
     private final ValueNotes valueNotes = new ValueNotes(wrappers);
@@ -32,6 +35,7 @@ final class StateSurvey implements LiveState.Survey {
     private final Set<Object> sharedInitials = Collections.newSetFromMap(new IdentityHashMap<>());
     private final RecordTrials trials = new RecordTrials();
     private int ids;
+    private int surveyed;
 
     private enum Purpose {
         SNAPSHOT,
@@ -44,7 +48,7 @@ final class StateSurvey implements LiveState.Survey {
         private int id;
     }
 
-    /** Ends the inspection of a field. */
+    /** Ends the inspection of a field, or a survey that must be brief. */
     private static final class Enough extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -206,6 +210,9 @@ final class StateSurvey implements LiveState.Survey {
             if (!Tracker.isOccurrence(shape, value)) {
                 descend(out, shape, value, initial);
                 return;
+            }
+            if (purpose == Purpose.SNAPSHOT && ++surveyed == BRIEF_MAX && StateFindings.addLarge(field.id())) {
+                throw new Enough();
             }
             boolean container = Restorer.isContainer(shape);
             Wrappers.Unwrapped unwrapped = container ? wrappers.unwrap(held) : new Wrappers.Unwrapped(value, List.of());

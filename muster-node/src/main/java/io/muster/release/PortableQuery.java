@@ -15,4 +15,9 @@ public interface PortableQuery<T extends @Nullable Object> extends Supplier<T> {
 
     /** Decodes the result that a replica has returned. */
     T decode(byte[] result);
+
+    /** Returns whether a decoded result is a failure that the query might not have on the caller's thread. */
+    default boolean needsCaller(T result) {
+        return false;
+    }
 }

@@ -40,6 +40,7 @@ public final class LeaderPlacement {
     private final LogStallDetector stallDetector = new LogStallDetector();
     private boolean leads;
     private LongPredicate onStandby = key -> false;
+    private LongPredicate busy = key -> false;
     // The term in which this node began to transfer its leadership, or 0 if it has not.
     private long transferTerm;
     // The voter that was last asked to take over leadership because this node's disk is full, or 0.
@@ -53,7 +54,8 @@ public final class LeaderPlacement {
         this.uncommitted = () -> batched.getAsLong() + status.get().backlog().uncommitted();
         this.transfers = transfers;
         this.election = node.config().timing().electionTimeout();
-        this.priority = new LeaderPriority(node.config(), peer -> node.connected(peer) ? peers().eagerness(peer) : 0);
+        this.priority = new LeaderPriority(
+                node.config(), peer -> node.connected(peer) && !busy.test(peer) ? peers().eagerness(peer) : 0);
     }
 
     private PeerRegistry peers() {
@@ -63,6 +65,16 @@ public final class LeaderPlacement {
     /** Sets the test for members that run another release than the active one, and so cannot answer writes. */
     public void avoid(LongPredicate standbys) {
         onStandby = standbys;
+    }
+
+    /** Sets the test for members that apply no entries now, because they are writing a large snapshot. */
+    public void avoidBusy(LongPredicate writers) {
+        busy = writers;
+    }
+
+    /** Records that a peer does not lead because of a snapshot, which must not delay the return of its leadership. */
+    public void onSnapshotTurn(long peer) {
+        priority.excuse(peers().eagerness(peer));
     }
 
     void leads(boolean self) {
@@ -154,7 +166,7 @@ public final class LeaderPlacement {
         long target = key == 0 ? bestTarget() : key;
         String why = key != 0 && onStandby.test(key)
                 ? "'" + node.nameOf(key) + "' is on standby, because it does not run the active release"
-                : whyNotLeader(target);
+                : whyNotLeader(target, key != 0);
         if (target == node.self()) {
             answer.accept(null);
         } else if (why != null) {
@@ -171,15 +183,19 @@ public final class LeaderPlacement {
      * Returns the reason why leadership cannot be transferred to the given node, or null if the transfer is possible.
      *
      * <p>One reason is that the node is configured never to lead. Such a node would ignore the transfer, and the group
-     * would accept no writes until the transfer timed out.
+     * would accept no writes until the transfer timed out. A node that is writing a snapshot is refused only if
+     * the caller has {@code chosen} it, because it is better than no leader.
      */
-    private @Nullable String whyNotLeader(long key) {
+    private @Nullable String whyNotLeader(long key, boolean chosen) {
         if (key == 0) {
             return "no other voter that may lead can be reached";
         }
         String name = node.nameOf(key);
         if (name == null || !status.get().membership().electorate().contains(key)) {
             return (name == null ? "the requested node" : "'" + name + "'") + " does not vote in this group";
+        }
+        if (chosen && busy.test(key)) {
+            return "'" + name + "' is writing a snapshot; try again when it has finished";
         }
         return peers().mayLead(key) ? null : "'" + name + "' never leads because of its muster.leadership.preference";
     }
@@ -197,6 +213,7 @@ public final class LeaderPlacement {
                         .thenComparing(peer -> node.responsive(peer.peer()))
                         .thenComparing(peer -> voters.contains(peer.peer()))
                         .thenComparing(peer -> !onStandby.test(peer.peer()))
+                        .thenComparing(peer -> !busy.test(peer.peer()))
                         .thenComparingInt(peer -> peers().eagerness(peer.peer()))
                         .thenComparingLong(Status.PeerStatus::match))
                 .map(Status.PeerStatus::peer)

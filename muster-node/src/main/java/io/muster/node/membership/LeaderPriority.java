@@ -72,6 +72,13 @@ final class LeaderPriority {
         return preferred;
     }
 
+    /** Resets the wait if a voter of a higher priority has given up its leadership on purpose. */
+    void excuse(int theirs) {
+        if (theirs > own) {
+            needed = CHECKS;
+        }
+    }
+
     private long preferred(Status seen) {
         return seen.peers().stream()
                 .filter(peer -> eagerness.applyAsInt(peer.peer()) > own)

@@ -5,6 +5,7 @@ import io.muster.ClusterStatus.Phase;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.Requests;
+import io.muster.codec.Unpacker;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /** Connects the groups of a node that can switch between releases to their agents, and starts and stops these. */
@@ -57,9 +59,11 @@ public final class Releases {
                 ^ storage.metadata().metadata().directoryId();
         Map<Integer, ReleasedGroup> byId = new TreeMap<>();
         Map<Integer, LocalGroup> readable = new TreeMap<>();
+        Map<Integer, TurnAgent> turns = new TreeMap<>();
         groups.forEach((name, local) -> {
+            ClientGroup remote = new ClientGroup(local, node, requests, host, health);
+            StandbyReads standby = null;
             if (!name.startsWith("muster-") && node.config().client()) {
-                RemoteGroup remote = new ClientGroup(local, node, requests, host, health);
                 local.handle().reads().routeWith(new StandbyReads(remote, this::hasEnded));
             } else if (!name.startsWith("muster-") && !local.state().none()) {
                 readable.put(local.driver().id(), local);
@@ -71,16 +75,31 @@ public final class Releases {
                 ReleasedGroup group = new ReleasedGroup(local, tasks, node, loop, requests, host);
                 byId.put(id, group);
                 readable.put(id, local);
-                agents.put(name, connect(group, process));
+                ReleaseAgent agent = connect(group, process);
+                agents.put(name, agent);
+                standby = new StandbyReads(new StandbyGroup(group, agent.health()), this::hasEnded);
+            }
+            if (readable.containsKey(local.driver().id())) {
+                TurnAgent agent = new TurnAgent(remote, loop);
+                agent.connect();
+                turns.put(local.driver().id(), agent);
+                StandbyReads others = new StandbyReads(remote, this::hasEnded);
+                local.handle().reads().routeWith(new TurnReads(local.state().turn(), agent, others, standby));
             }
         });
         if (!readable.isEmpty()) {
             ReplicaReads reads = new ReplicaReads(host, node.config(), readable, loop);
             requests.serve(ReleaseRequests.TOPIC, new ReleaseRequests(byId, readable, reads, enabled)::answer);
+            requests.serve(TurnPeers.TOPIC, request -> answerTurn(turns, new Unpacker(request)));
         }
         if (!node.config().client()) {
             advise(groups, node.config());
         }
+    }
+
+    private static CompletableFuture<byte[]> answerTurn(Map<Integer, TurnAgent> turns, Unpacker in) {
+        TurnAgent agent = turns.get(in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE));
+        return CompletableFuture.completedFuture(agent == null ? new byte[0] : agent.answer(in));
     }
 
     private static int chunkBytes(MusterConfig config) {
@@ -93,10 +112,7 @@ public final class Releases {
         StopRecord record = StopRecord.recover(storage.files(), group, directoryId.getAsLong());
         ReleaseAgent agent = new ReleaseAgent(group, enabled, process, record, () -> health.isStopping() || hasEnded());
         group.state().observe(agent, group.node().self(), process);
-        group.local()
-                .handle()
-                .reads()
-                .routeWith(new StandbyReads(new StandbyGroup(group, agent.health()), this::hasEnded));
+
         group.local().driver().coordinator().placement().avoid(key -> {
             ReleaseLedger ledger = group.view().ledger();
             return ledger.active() != 0 && ledger.releaseOf(key) != ledger.active();

@@ -109,6 +109,9 @@ final class ReplicaReads {
 
     private byte[] answer(LocalGroup group, ReadOptions options, long seen, byte[] query) {
         try {
+            if (group.state().turn().isAway() && options.level() != Consistency.LOCAL) {
+                throw new Declined(UNAVAILABLE, "it is writing a snapshot");
+            }
             GroupReads reads = group.handle().reads();
             if (query.length > 0) {
                 return encode(reads.readLocally(options, seen, () -> result(group, run(group, query))));

@@ -89,6 +89,40 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         throw group.unanswered(options, seen, reason);
     }
 
+    /** Runs a read on the first of {@code nodes} that answers it as this node would, or else through {@code local}. */
+    <T extends @Nullable Object> T readOn(
+            List<String> nodes,
+            ReadOptions options,
+            long seen,
+            PortableQuery<T> query,
+            LongConsumer onIndex,
+            Supplier<T> local) {
+        LockedSection.forbid("a read above LOCAL");
+        long deadline = group.host().nanoTime() + options.timeout().toNanos();
+        for (String node : nodes) {
+            try {
+                Answer answer = new Call(node, options, seen, deadline).ask(query);
+                if (answer == null) {
+                    break;
+                }
+                T result = query.decode(answer.bytes);
+                if (query.needsCaller(result)) {
+                    break;
+                }
+                onIndex.accept(answer.index);
+                return result;
+            } catch (Unanswered e) {
+                if (deadline - group.host().nanoTime() < PAUSE.toNanos()) {
+                    throw group.unanswered(options, seen, String.valueOf(e.getMessage()));
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CallInterruptedException("a read", null);
+            }
+        }
+        return local.get();
+    }
+
     @Override
     public <T extends @Nullable Object> void async(Supplier<T> read, CompletableFuture<T> result) {
         group.host().start("muster-read", () -> {
@@ -118,9 +152,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         <T extends @Nullable Object> T run(Supplier<T> query, LongConsumer onIndex)
                 throws Unanswered, InterruptedException {
             if (query instanceof PortableQuery<T> portable) {
-                byte[] encoded = portable.encode();
-                Answer answer =
-                        encoded == null || encoded.length > Requests.BODY_BYTES_MAX - 1024 ? null : ask(encoded);
+                Answer answer = ask(portable);
                 if (answer != null) {
                     onIndex.accept(answer.index);
                     return portable.decode(answer.bytes);
@@ -144,6 +176,12 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
 
         private Duration left() {
             return Duration.ofMillis(Math.max(1, (deadline - group.host().nanoTime()) / 1_000_000));
+        }
+
+        /** Returns the replica's answer, or null if the query cannot be sent or the replica does not know it. */
+        private @Nullable Answer ask(PortableQuery<?> query) throws Unanswered, InterruptedException {
+            byte[] encoded = query.encode();
+            return encoded == null || encoded.length > Requests.BODY_BYTES_MAX - 1024 ? null : ask(encoded);
         }
 
         /** Returns the replica's answer, or null if the active release does not know the query. */

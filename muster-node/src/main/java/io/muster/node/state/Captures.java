@@ -155,6 +155,10 @@ final class Captures {
         long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
         long applied = open.task.state.applied();
         long index = open.capture.index();
+        boolean stored = newest == applied && !scheduler.isForced(group);
+        busy = busy
+                || (!(stored && index == Capture.CURRENT)
+                        && open.task.state.turn().mustWait());
         if (!busy) {
             open.capture.ready().complete(true);
         }
@@ -165,12 +169,13 @@ final class Captures {
             return false;
         }
         if (!busy && applied >= Math.max(index, newest)) {
-            open.started = true;
-            open.capture.at(applied);
-            if (newest == applied && !scheduler.isForced(group)) {
+            // A snapshot at a given index cannot wait for a turn that it turns out to need.
+            open.started = stored || scheduler.capture(group, now, index != Capture.CURRENT);
+            if (open.started) {
+                open.capture.at(applied);
+            }
+            if (stored) {
                 open.capture.stored().complete(true);
-            } else {
-                scheduler.capture(group, now);
             }
         }
         return true;

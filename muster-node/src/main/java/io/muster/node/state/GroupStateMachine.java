@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public sealed class GroupStateMachine implements ComparedState permits WitnessState, ReleasedState {
 
     private final StateLock lock = new StateLock();
+    private final SnapshotTurn turn = new SnapshotTurn();
     private final String group;
     private final CommandHandler handler;
     private final StateLoader loader;
@@ -90,14 +91,15 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.digest = new Digest(0, state.digest());
     }
 
+    public SnapshotTurn turn() {
+        return turn;
+    }
+
     RestoredRange restored() {
         return restoredRange;
     }
 
-    /**
-     * Returns the application's object that executes this group's commands. Only the thread that applies entries may
-     * call those of its methods that are not thread-safe.
-     */
+    /** Returns the handler of this group's commands. Only the applier may call its methods that are not thread-safe. */
     @Override
     public CommandHandler handler() {
         return handler;
@@ -266,10 +268,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return members;
     }
 
-    /**
-     * Returns the header for a snapshot of the current state: the id of the last applied entry and the membership at
-     * that entry. Call only on the thread that applies entries, after at least one has been applied.
-     */
+    /** Returns the id and the membership of the last applied entry, which must exist, for a snapshot. Applier only. */
     SnapshotMark mark() {
         return new SnapshotMark(last, members);
     }

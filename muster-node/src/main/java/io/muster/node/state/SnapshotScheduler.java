@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when to take a snapshot of each group, and starts it.
  *
  * <p>The snapshot thread writes a state that can be frozen while commands continue. The applier writes any other state
- * between two commands.
+ * between two commands; a large one first waits for its {@link SnapshotTurn}.
  *
  * <p>A snapshot is due after a number of entries, a number of bytes, a multiple of the last snapshot's size, or an
  * interval. It is also due when all groups together have written much, because an idle group would otherwise pin the
@@ -186,7 +187,7 @@ public final class SnapshotScheduler {
         due.entries += task.entries.size();
         due.bytes += Entry.bytes(task.entries);
         if (!due.reserved && !due.isBusy(now) && large(due) && freeSlots() > 0) {
-            takeTimed(task.group, due, now);
+            takeTimed(task.group, due, now, false);
         }
     }
 
@@ -261,15 +262,18 @@ public final class SnapshotScheduler {
             long others = isCheap(due) ? Math.min(ofOthers, CHEAP_LOG_BYTES) : ofOthers;
             boolean overdue = written - due.logged >= others
                     || now - due.since >= config.interval().toNanos();
+            if (!due.reserved && due.state.turn().isGranted() && (due.isBusy(now) || !isWanted(due, overdue))) {
+                // The request for the snapshot has ended, or a restore has made it unnecessary.
+                due.state.turn().finish();
+            }
             if (due.reserved || due.isBusy(now)) {
                 waits |= large;
                 continue;
             }
             SnapshotMark tail = due.progress.tail;
-            if (due.entries > 0 && (large || overdue)) {
-                if (freeSlots > 0) {
+            if (isWanted(due, overdue)) {
+                if (freeSlots > 0 && takeTimed(each.getKey(), due, now, false)) {
                     freeSlots--;
-                    takeTimed(each.getKey(), due, now);
                 } else {
                     waits = true;
                 }
@@ -280,6 +284,10 @@ public final class SnapshotScheduler {
         }
         sizes = held;
         return waits;
+    }
+
+    private boolean isWanted(Due due, boolean overdue) {
+        return due.entries > 0 && (overdue || large(due));
     }
 
     /** Thousands of small snapshots are not cheap, and a witness can help its peers only with its log. */
@@ -311,11 +319,14 @@ public final class SnapshotScheduler {
         return reserved(group).forced;
     }
 
-    /** Starts a snapshot that a caller has requested, regardless of the limit on concurrent snapshots. */
-    void capture(int group, long now) {
+    /**
+     * Starts a snapshot that a caller has requested, regardless of the limit on concurrent snapshots. Returns false if
+     * it is not {@code urgent} and waits for its turn.
+     */
+    boolean capture(int group, long now, boolean urgent) {
         Due due = reserved(group);
         due.progress.failure = null;
-        takeTimed(group, due, now);
+        return takeTimed(group, due, now, urgent);
     }
 
     private Due reserved(int group) {
@@ -331,47 +342,85 @@ public final class SnapshotScheduler {
         return snapshotWorker.offer(task) || (due.reserved && unsent.add(task));
     }
 
-    /** Starts a snapshot of a group, and records in the metrics how long this delayed the applying of entries. */
-    private void takeTimed(int group, Due due, long now) {
+    /**
+     * Starts a snapshot of a group, and records in the metrics how long this delayed the applying of entries. Returns
+     * false if the snapshot is large and waits for its turn.
+     *
+     * @param urgent whether even a large snapshot must start now
+     */
+    private boolean takeTimed(int group, Due due, long now, boolean urgent) {
+        SnapshotTurn turn = due.state.turn();
+        // The wait for a turn must not let the log grow without bound. A standby takes no snapshot at all.
+        boolean atOnce = urgent || due.bytes >= OTHERS * config.bytes() || !due.state.isComparable();
+        if (!atOnce && turn.mustWait()) {
+            return false;
+        }
         long began = applyProgress.recordProgress();
         DivergenceDetector detector = due.state.detector();
-        if (detector == null) {
-            take(group, due, now);
-        } else {
+        String older = null;
+        if (detector != null) {
             Payload members = due.state.members();
-            String older =
-                    members.size() == 0 ? null : detector.currentMembers().older(Membership.decode(members));
+            older = members.size() == 0 ? null : detector.currentMembers().older(Membership.decode(members));
             due.progress.listener = detector.snapshots()::onSnapshot;
-            try (StateFindings findings = StateFindings.ofSnapshot(older)) {
-                take(group, due, now);
+        }
+        try (StateFindings findings = StateFindings.ofSnapshot(older)) {
+            boolean brief = !atOnce && !turn.mayPause();
+            if (brief) {
+                findings.giveUpIfLarge();
+            }
+            take(group, due, now, () -> brief && findings.largeField() != null);
+            metrics.paused(applyProgress.recordProgress() - began);
+            String field = findings.largeField();
+            turn.onCapture(field != null);
+            if (field != null && brief) {
+                // Requests the turn.
+                turn.mustWait();
+                return false;
+            }
+            if (field != null) {
+                turn.onPaused(due.state.group(), field);
+            }
+            if (detector != null) {
                 detector.snapshots().onCapture(findings);
             }
         }
-        metrics.paused(applyProgress.recordProgress() - began);
+        turn.finish();
+        return true;
     }
 
-    private void take(int group, Due due, long now) {
+    /** Captures the state and starts to write it, unless {@code givenUp} is true after the capture. */
+    private void take(int group, Due due, long now, BooleanSupplier givenUp) {
+        boolean skipped = due.state.unsavable() != null
+                || (due.state instanceof ReleasedState released && released.defersSnapshot());
+        long written = logged.getAsLong();
+        StateWriter frozen = null;
+        RuntimeException failure = null;
+        try {
+            frozen = skipped ? null : due.state.freeze();
+        } catch (RuntimeException e) {
+            failure = e;
+        }
+        if (givenUp.getAsBoolean()) {
+            return;
+        }
         due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());
-        due.begin(now, logged.getAsLong());
-        if (due.state.unsavable() != null
-                || (due.state instanceof ReleasedState released && released.defersSnapshot())) {
+        due.begin(now, written);
+        if (skipped) {
             return;
         }
         SnapshotMark mark = due.state.mark();
         // The log must not be compacted unless this snapshot succeeds.
         due.progress.tail = null;
         due.progress.underway = true;
-        try {
-            StateWriter frozen = due.state.freeze();
-            if (frozen != null) {
-                // If the snapshot thread's queue is full, this snapshot is skipped.
-                if (!send(new SnapshotTask.Save(group, mark, due.progress, frozen), due)) {
-                    due.progress.end();
-                }
-                return;
+        if (failure != null) {
+            SnapshotWorker.notTaken(group, mark, due.progress, failure);
+            return;
+        }
+        if (frozen != null) {
+            // If the snapshot thread's queue is full, this snapshot is skipped.
+            if (!send(new SnapshotTask.Save(group, mark, due.progress, frozen), due)) {
+                due.progress.end();
             }
-        } catch (RuntimeException e) {
-            SnapshotWorker.notTaken(group, mark, due.progress, e);
             return;
         }
         SnapshotWriter writer = written(group, mark, due);

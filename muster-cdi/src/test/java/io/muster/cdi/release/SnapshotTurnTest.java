@@ -1,0 +1,258 @@
+package io.muster.cdi.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Consistency;
+import io.muster.MembershipException;
+import io.muster.cdi.Read;
+import io.muster.cdi.Replicated;
+import io.muster.cdi.Restore;
+import io.muster.cdi.Snapshot;
+import io.muster.cdi.Write;
+import io.muster.spi.SnapshotIn;
+import io.muster.spi.SnapshotOut;
+import jakarta.enterprise.context.ContextNotActiveException;
+import jakarta.inject.Inject;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real nodes whose snapshots last until the test ends them. A call that waited for one would time out. */
+@Tag("deep")
+class SnapshotTurnTest {
+    private static final int LARGE = 60_000;
+    private static final BlockingQueue<Saving> SAVING = new LinkedBlockingQueue<>();
+    private static volatile boolean holds;
+    private static volatile @Nullable Thread caller;
+
+    @TempDir
+    Path directory;
+
+    private final List<Saving> seen = new ArrayList<>();
+    private int total;
+
+    private record Saving(int node, CompletableFuture<Boolean> end) {}
+
+    public static class Account {
+        int balance;
+    }
+
+    @Replicated
+    public static class Accounts {
+        @Inject
+        @ConfigProperty(name = "muster.node.id")
+        String node;
+
+        private final List<Account> all = new ArrayList<>();
+
+        @Write
+        public void open(int count) {
+            for (int i = 0; i < count; i++) {
+                all.add(new Account());
+            }
+        }
+
+        @Write
+        public int deposit() {
+            return ++all.getFirst().balance;
+        }
+
+        @Write
+        public void pad(byte[] unused) {}
+
+        @Read
+        public int balance() {
+            return all.getFirst().balance;
+        }
+
+        @Read(Consistency.LOCAL)
+        public String localNode() {
+            return node;
+        }
+
+        /** Stands for a read that uses a request-scoped bean. */
+        @Read
+        public String callersNode() {
+            if (!Thread.currentThread().equals(caller)) {
+                throw new ContextNotActiveException();
+            }
+            return node;
+        }
+
+        @Snapshot
+        void save(SnapshotOut out) {
+            // A digest calls this method too.
+            boolean scheduled = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getClassName().endsWith("SnapshotScheduler")));
+            if (holds && scheduled && all.size() >= LARGE) {
+                Saving saving = new Saving(Integer.parseInt(node.substring(1)), new CompletableFuture<>());
+                SAVING.add(saving);
+                saving.end.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
+            }
+        }
+
+        @Restore
+        void load(SnapshotIn in) {}
+    }
+
+    @AfterEach
+    void endSnapshots() {
+        holds = false;
+        SAVING.drainTo(seen);
+        seen.forEach(saving -> saving.end.complete(true));
+    }
+
+    private void start(BeanCluster cluster, int snapshotEntries) {
+        holds = true;
+        cluster.properties.put("muster.snapshot.entries", "" + snapshotEntries);
+        cluster.startAll(Accounts.class);
+        cluster.on(1, Accounts.class).open(LARGE);
+    }
+
+    private Saving nextSnapshot() throws InterruptedException {
+        Saving saving = SAVING.poll(30, TimeUnit.SECONDS);
+        assertTrue(saving != null, "no snapshot has begun");
+        seen.add(saving);
+        return saving;
+    }
+
+    private void deposit(BeanCluster cluster, int node, int times) {
+        for (int i = 0; i < times; i++) {
+            assertEquals(++total, cluster.on(node, Accounts.class).deposit());
+        }
+    }
+
+    private void callEveryNode(BeanCluster cluster, int nodes, Saving saving) {
+        assertNotEquals("n" + saving.node, cluster.status(saving.node).leaderId());
+        for (int node = 1; node <= nodes; node++) {
+            deposit(cluster, node, 1);
+            assertEquals(total, cluster.on(node, Accounts.class).balance());
+        }
+        assertEquals("n" + saving.node, cluster.on(saving.node, Accounts.class).localNode());
+        assertFalse(saving.end.isDone());
+        assertTrue(SAVING.isEmpty(), "two replicas write at once");
+    }
+
+    private void takeTurns(int nodes, boolean releases) throws InterruptedException {
+        try (BeanCluster cluster = new BeanCluster(directory, nodes)) {
+            if (!releases) {
+                cluster.properties.clear();
+            }
+            try {
+                start(cluster, 60);
+                deposit(cluster, 1, 60);
+                Set<Integer> saved = new TreeSet<>();
+                // The activation of a release causes snapshots too.
+                for (int turn = 0; turn < 2 * nodes && saved.size() < nodes; turn++) {
+                    Saving saving = nextSnapshot();
+                    callEveryNode(cluster, nodes, saving);
+                    saved.add(saving.node);
+                    saving.end.complete(true);
+                }
+                assertEquals(nodes, saved.size());
+            } finally {
+                endSnapshots();
+            }
+        }
+    }
+
+    @Test
+    void everyNodeServesCallsWhileTheReplicasTakeTurns() throws InterruptedException {
+        takeTurns(3, true);
+    }
+
+    @Test
+    void twoVotersTakeTurns() throws InterruptedException {
+        takeTurns(2, false);
+    }
+
+    @Test
+    void anOperatorsSnapshotAndABackupOfTheLeaderTakeATurn() throws Exception {
+        try (BeanCluster cluster = new BeanCluster(directory, 3)) {
+            try {
+                cluster.properties.clear();
+                start(cluster, 100_000);
+                for (boolean backup : List.of(false, true)) {
+                    deposit(cluster, 1, 1);
+                    int leader = Integer.parseInt(cluster.status(1).leaderId().substring(1));
+                    CompletableFuture<Void> asked = CompletableFuture.runAsync(() -> {
+                        if (backup) {
+                            cluster.administration(leader).backup(OutputStream.nullOutputStream(), BeanCluster.TIMEOUT);
+                        } else {
+                            cluster.administration(leader).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
+                        }
+                    });
+                    Saving saving = nextSnapshot();
+                    assertEquals(leader, saving.node);
+                    callEveryNode(cluster, 3, saving);
+                    MembershipException refused =
+                            assertThrows(MembershipException.class, () -> cluster.administration(leader % 3 + 1)
+                                    .transfer(BeanCluster.GROUP, "n" + leader, Duration.ofSeconds(10)));
+                    assertTrue(refused.getMessage().contains("writing a snapshot"), refused.getMessage());
+                    saving.end.complete(true);
+                    asked.get(1, TimeUnit.MINUTES);
+                }
+            } finally {
+                endSnapshots();
+            }
+        }
+    }
+
+    @Test
+    void aGrowingLogEndsTheWaitForATurn() throws InterruptedException {
+        try (BeanCluster cluster = new BeanCluster(directory, 3)) {
+            try {
+                cluster.properties.clear();
+                cluster.properties.put("muster.snapshot.bytes", "64KiB");
+                start(cluster, 100_000);
+                cluster.on(1, Accounts.class).pad(new byte[64 << 10]);
+                Saving first = nextSnapshot();
+                callEveryNode(cluster, 3, first);
+                cluster.on(1, Accounts.class).pad(new byte[192 << 10]);
+                assertNotEquals(first.node, nextSnapshot().node);
+                assertFalse(first.end.isDone());
+            } finally {
+                endSnapshots();
+            }
+        }
+    }
+
+    @Test
+    void aReadThatNeedsItsCallersContextRunsOnItsOwnNode() throws Exception {
+        try (BeanCluster cluster = new BeanCluster(directory, 2)) {
+            try {
+                cluster.properties.clear();
+                start(cluster, 20);
+                deposit(cluster, 1, 1);
+                CompletableFuture<Void> asked = CompletableFuture.runAsync(
+                        () -> cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT));
+                Saving saving = nextSnapshot();
+                caller = Thread.currentThread();
+                assertEquals("n1", cluster.on(1, Accounts.class).callersNode());
+                saving.end.complete(true);
+                asked.get(1, TimeUnit.MINUTES);
+            } finally {
+                endSnapshots();
+            }
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.muster.node.release;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.Host;
+import io.muster.MusterException;
+import io.muster.codec.Unpacker;
+import io.muster.node.call.Request;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.membership.LeaderPlacement;
+import io.muster.node.peer.NodePorts;
+import io.muster.node.peer.PeerRegistry;
+import io.muster.node.release.TurnPeers.Peer;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.state.SnapshotTurn;
+import io.muster.raft.Role;
+import io.muster.raft.Status;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Takes one replica through a {@link SnapshotTurn}: it waits for the other replicas, transfers leadership, sends reads
+ * elsewhere, lets the applier write, and ends when the replica has caught up.
+ *
+ * <p>Only latency depends on this class. Two replicas that overlap, or one that leads during its turn, make calls wait.
+ * Each turn runs on a thread of its own, and each of its waits has a deadline.
+ */
+final class TurnAgent {
+    /** The longest wait for the turns of other replicas, and for catching up afterwards. */
+    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
+
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private final LocalGroup group;
+    private final SnapshotTurn turn;
+    private final TurnPeers peers;
+    private final NodePorts node;
+    private final NodeLoop loop;
+    private final Host host;
+    private final NodeHealth health;
+    private final Duration election;
+    private volatile List<String> readers = List.of();
+
+    TurnAgent(ClientGroup remote, NodeLoop loop) {
+        this.group = remote.local();
+        this.node = remote.node();
+        this.host = remote.host();
+        this.health = remote.health();
+        this.loop = loop;
+        this.turn = group.state().turn();
+        this.peers = new TurnPeers(group, node, remote.requests(), host);
+        this.election = node.config().timing().electionTimeout();
+    }
+
+    /** Connects this agent to its group. Must be called before the node's threads start. */
+    void connect() {
+        turn.coordinateWith(() -> host.system().start("muster-snapshot-turn", this::run));
+        placement().avoidBusy(peers::isTaking);
+    }
+
+    /** Returns the ids of the replicas that can run this node's reads, the leader first. */
+    List<String> readers() {
+        return readers;
+    }
+
+    /** Answers the request of a peer, of which the group's id has been read. */
+    byte[] answer(Unpacker in) {
+        long peer = in.integer();
+        long ticket = in.integer();
+        if (ticket == TurnPeers.TAKING) {
+            onLoop(() -> placement().onSnapshotTurn(peer));
+        }
+        return peers.answer(peer, ticket, health.isStopping());
+    }
+
+    private void run() {
+        try {
+            peers.begin();
+            long due = group.state().applied();
+            List<Peer> others = awaitTurn(due);
+            if (turn.isRequested() && others.stream().anyMatch(Peer::serves) && stopLeading(others, due)) {
+                leave(others);
+            }
+            turn.grant();
+            wakeApplier();
+            awaitReturn(due);
+            peers.announce(TurnPeers.NONE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            peers.withdraw();
+            turn.reset();
+            wakeApplier();
+        }
+    }
+
+    /**
+     * Waits until no replica is taking its turn or has waited longer, and one that could take over has applied the
+     * index {@code due}. Returns the last answers.
+     */
+    private List<Peer> awaitTurn(long due) throws InterruptedException {
+        long deadline = host.nanoTime() + WAIT_MAX.toNanos();
+        if (leads() && !peers.announce(TurnPeers.NONE).isEmpty()) {
+            // The followers become due at about the same index. If they go first, leadership moves only once.
+            host.sleep(election);
+        }
+        long ticket = 2 * group.state().applied() + (leads() ? 2 : 1);
+        while (turn.isRequested() && isRunning(deadline)) {
+            List<Peer> waiting = peers.announce(ticket);
+            if (waiting.stream().noneMatch(peer -> precedes(peer, ticket)) && !areBehind(waiting, due)) {
+                // A peer may have drawn a lower ticket since it answered. Of two that claim, at least one sees the
+                // other.
+                List<Peer> others = peers.announce(TurnPeers.TAKING);
+                if (others.stream().noneMatch(peer -> peer.ticket() == TurnPeers.TAKING)) {
+                    return others;
+                }
+                peers.announce(ticket);
+            }
+            host.sleep(POLL);
+        }
+        return peers.announce(TurnPeers.TAKING);
+    }
+
+    private boolean areBehind(List<Peer> others, long due) {
+        List<Peer> able =
+                others.stream().filter(leads() ? this::mayLead : Peer::serves).toList();
+        return !able.isEmpty() && able.stream().allMatch(peer -> peer.applied() < due);
+    }
+
+    private boolean precedes(Peer peer, long ticket) {
+        return peer.ticket() < ticket || (peer.ticket() == ticket && peer.key() < node.self());
+    }
+
+    /** Returns true when another node leads, or false if none has taken over within ten election timeouts. */
+    private boolean stopLeading(List<Peer> answers, long due) throws InterruptedException {
+        long deadline = host.nanoTime() + 10 * election.toNanos();
+        for (List<Peer> others = answers; leads(); others = peers.announce(TurnPeers.TAKING)) {
+            if (!isRunning(deadline) || answers.stream().noneMatch(this::mayLead)) {
+                return false;
+            }
+            transfer(others, due);
+            host.sleep(POLL);
+        }
+        return true;
+    }
+
+    /** Starts a transfer to a voter that has applied the index {@code due}, preferably one that has had its turn. */
+    private void transfer(List<Peer> others, long due) {
+        Optional<Peer> successor = others.stream()
+                .filter(peer -> mayLead(peer) && peer.applied() >= due)
+                .max(Comparator.comparing((Peer peer) -> registry().eagerness(peer.key()))
+                        .thenComparing(Peer::ticket)
+                        .thenComparing(Peer::applied));
+        if (group.status().successor() == 0) {
+            successor.ifPresent(peer -> onLoop(() -> group.transferTo(peer.key())));
+        }
+    }
+
+    private boolean mayLead(Peer peer) {
+        return peer.serves()
+                && group.status().membership().electorate().voters().contains(peer.key())
+                && registry().mayLead(peer.key());
+    }
+
+    /** Sends new reads elsewhere, and lets the calls finish that already wait for the local state. */
+    private void leave(List<Peer> others) throws InterruptedException {
+        chooseReaders(others);
+        turn.leave();
+        host.sleep(POLL);
+        try {
+            group.handle().catchUp(election);
+        } catch (MusterException e) {
+            // Without a quorum the calls wait in any case, and the log still needs the snapshot.
+            return;
+        }
+    }
+
+    private void chooseReaders(List<Peer> others) {
+        long leader = group.status().leader();
+        readers = others.stream()
+                .filter(peer -> peer.serves() && peer.sameClasses())
+                .sorted(Comparator.comparing(peer -> peer.key() != leader))
+                .map(Peer::id)
+                .toList();
+    }
+
+    /** Waits until the applier has finished, and is at most one poll behind the commit index. */
+    private void awaitReturn(long due) throws InterruptedException {
+        long deadline = host.nanoTime() + WAIT_MAX.toNanos();
+        while (isRunning(deadline)) {
+            boolean written = !turn.isGranted();
+            Status seen = group.status();
+            long committed = Math.max(seen.commit(), seen.leaderCommit());
+            host.sleep(POLL);
+            if (!written) {
+                // The health check watches an applier that hangs.
+                deadline = host.nanoTime() + WAIT_MAX.toNanos();
+            } else if (!turn.isAway() || group.state().applied() >= committed) {
+                return;
+            }
+            List<Peer> others = peers.announce(TurnPeers.TAKING);
+            chooseReaders(others);
+            if (turn.isAway() && leads()) {
+                // The successor has failed, and this node has won the election.
+                transfer(others, due);
+            }
+        }
+    }
+
+    private boolean isRunning(long deadline) {
+        return deadline - host.nanoTime() > 0 && health.phase() != Phase.STOPPED && health.failure() == null;
+    }
+
+    private boolean leads() {
+        return group.status().role() == Role.LEADER;
+    }
+
+    private LeaderPlacement placement() {
+        return group.driver().coordinator().placement();
+    }
+
+    private PeerRegistry registry() {
+        return node.peerAdmission().peerRegistry();
+    }
+
+    private void onLoop(Runnable task) {
+        loop.requests().offer(new Request.Run(task));
+    }
+
+    private void wakeApplier() {
+        int id = group.driver().id();
+        loop.applier(id).offer(new ApplyTask.Run(id, group.state(), progress -> {}));
+    }
+}

@@ -1,0 +1,155 @@
+package io.muster.node.release;
+
+import io.muster.Host;
+import io.muster.RequestException;
+import io.muster.Requests;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.node.groups.LocalGroup;
+import io.muster.node.peer.MemberInfo;
+import io.muster.node.peer.NodePorts;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReleasedState;
+import io.muster.raft.Membership;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges with the other replicas of a group who is writing a large snapshot, and who is waiting to. Thread-safe.
+ *
+ * <pre>
+ * request  int group, int key of the sender, int its ticket
+ * answer   int ticket, int applied index or -1 if it serves no calls, int fingerprint of its classes; or nothing
+ * </pre>
+ */
+final class TurnPeers {
+    static final String TOPIC = "muster.snapshot.turn";
+    /** The ticket of a replica that needs no turn. A lower ticket goes first. */
+    static final long NONE = Long.MAX_VALUE;
+    /** The ticket of the replica whose turn it is. */
+    static final long TAKING = 0;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    /** How long a peer's turn is remembered. The peer repeats its request more often. */
+    private static final long TURN_NANOS = 3 * TIMEOUT.toNanos();
+
+    /** The answer of a replica. */
+    record Peer(long key, String id, long ticket, long applied, boolean sameClasses) {
+        boolean serves() {
+            return applied >= 0 && ticket != TAKING;
+        }
+    }
+
+    private final LocalGroup group;
+    private final NodePorts node;
+    private final Requests requests;
+    private final Host host;
+    private final Map<Long, Long> takingUntil = new ConcurrentHashMap<>();
+    private volatile long ticket = NONE;
+    private volatile long classes;
+    private volatile long began;
+
+    TurnPeers(LocalGroup group, NodePorts node, Requests requests, Host host) {
+        this.group = group;
+        this.node = node;
+        this.requests = requests;
+        this.host = host;
+    }
+
+    /**
+     * Tells the reachable members this replica's ticket, and returns their answers. Witnesses and older versions of
+     * Muster are left out. A member that may be up and answers too late counts as taking its turn.
+     */
+    List<Peer> announce(long own) throws InterruptedException {
+        ticket = own;
+        Packer out = new Packer();
+        out.integer(group.driver().id());
+        out.integer(node.self());
+        out.integer(own);
+        byte[] request = out.toByteArray();
+        Map<Membership.Member, CompletableFuture<byte[]>> asked = new LinkedHashMap<>();
+        for (Membership.Member member : group.status().membership().members()) {
+            if (member.key() != node.self() && mayBeUp(member.key())) {
+                asked.put(member, requests.send(MemberInfo.of(member).id(), TOPIC, request, TIMEOUT));
+            }
+        }
+        List<Peer> peers = new ArrayList<>();
+        for (var each : asked.entrySet()) {
+            byte[] answer = await(each.getValue());
+            String id = MemberInfo.of(each.getKey()).id();
+            if (answer == null) {
+                peers.add(new Peer(each.getKey().key(), id, TAKING, -1, false));
+            } else if (answer.length > 0) {
+                Unpacker in = new Unpacker(answer);
+                peers.add(new Peer(each.getKey().key(), id, in.integer(), in.integer(), in.integer() == classes()));
+            }
+        }
+        return peers;
+    }
+
+    /** Starts the time in which members are asked although they are suspected. Called before each turn. */
+    void begin() {
+        began = host.nanoTime();
+    }
+
+    /** A member that has been suspected only briefly may be collecting garbage, above all during its own turn. */
+    private boolean mayBeUp(long member) {
+        return node.alive(member) || isTaking(member) || host.nanoTime() - began < TURN_NANOS;
+    }
+
+    /** Returns the answer, which is empty if the request has failed, or null if it has timed out. */
+    private byte @Nullable [] await(CompletableFuture<byte[]> answer) throws InterruptedException {
+        try {
+            return host.await(answer, TIMEOUT);
+        } catch (TimeoutException e) {
+            return null;
+        } catch (ExecutionException e) {
+            boolean late = e.getCause() instanceof RequestException failure
+                    && failure.reason() == RequestException.Reason.NO_RESPONSE;
+            return late ? null : new byte[0];
+        }
+    }
+
+    /** Drops this replica's ticket. The peers learn of it at their next request, or forget the turn. */
+    void withdraw() {
+        ticket = NONE;
+    }
+
+    byte[] answer(long peer, long theirs, boolean stopping) {
+        long now = host.nanoTime();
+        takingUntil.values().removeIf(until -> until - now < 0);
+        if (theirs == TAKING) {
+            takingUntil.put(peer, now + TURN_NANOS);
+        } else {
+            takingUntil.remove(peer);
+        }
+        GroupStateMachine state = group.state();
+        boolean unfit = stopping || ReleasedState.isStandby(state) || state.isDiverged() || state.isDirty();
+        Packer out = new Packer();
+        out.integer(ticket);
+        out.integer(unfit ? -1 : state.applied());
+        out.integer(classes());
+        return out.toByteArray();
+    }
+
+    /** Returns whether a peer has recently announced that it is its turn. */
+    boolean isTaking(long peer) {
+        Long until = takingUntil.get(peer);
+        return until != null && until - host.nanoTime() > 0;
+    }
+
+    private long classes() {
+        if (classes == 0) {
+            classes = group.state().handler().release();
+        }
+        return classes;
+    }
+}

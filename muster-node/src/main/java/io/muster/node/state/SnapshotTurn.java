@@ -1,0 +1,106 @@
+package io.muster.node.state;
+
+import io.muster.node.env.NodeLogger;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permission of one replica to stop applying entries while it writes a large snapshot. The applier requests and
+ * finishes a turn. A coordinator grants it once other replicas serve this node's callers. Thread-safe.
+ */
+public final class SnapshotTurn {
+    private enum Step {
+        IDLE,
+        REQUESTED,
+        GRANTED,
+        FINISHED
+    }
+
+    private final AtomicReference<Step> step = new AtomicReference<>(Step.IDLE);
+    private @Nullable Runnable coordinator;
+    private volatile boolean away;
+    // Only the applier uses the following fields.
+    private boolean large;
+    private boolean warned;
+
+    /**
+     * Makes large snapshots wait for a turn. Must be called before the first entry is applied.
+     *
+     * @param onRequest called by the applier for each turn; it must lead to {@link #grant} and then {@link #reset}
+     */
+    public void coordinateWith(Runnable onRequest) {
+        coordinator = onRequest;
+    }
+
+    /** Returns whether the applier may now stop for a snapshot of any size. */
+    boolean mayPause() {
+        return coordinator == null || isGranted();
+    }
+
+    /** Returns whether a snapshot must wait, because the last capture was large. If so, requests a turn. */
+    boolean mustWait() {
+        if (coordinator == null || !large || isGranted()) {
+            return false;
+        }
+        if (step.compareAndSet(Step.IDLE, Step.REQUESTED)) {
+            coordinator.run();
+        }
+        return true;
+    }
+
+    /** Records whether the last capture has found the state too large to be copied in memory. */
+    void onCapture(boolean tooLarge) {
+        large = tooLarge;
+    }
+
+    /** Warns once if callers have waited for a large snapshot. */
+    void onPaused(String group, String field) {
+        if (!away && !warned && !group.startsWith("muster-")) {
+            warned = true;
+            System.getLogger(NodeLogger.NAME)
+                    .log(
+                            Level.WARNING,
+                            "MUSTER-0662 calls of group " + group + " wait while this node writes a snapshot, because "
+                                    + (field.isEmpty() ? "its state" : field)
+                                    + " holds many mutable values and no other replica took the calls over. Store"
+                                    + " immutable values, such as records, or run more replicas");
+        }
+    }
+
+    /** Ends the turn or withdraws the request, because the applier needs it no longer. */
+    void finish() {
+        step.updateAndGet(now -> now == Step.IDLE ? now : Step.FINISHED);
+    }
+
+    /** Returns whether the applier is waiting for its turn. */
+    public boolean isRequested() {
+        return step.get() == Step.REQUESTED;
+    }
+
+    /** Returns whether the applier has its turn and has not finished it. */
+    public boolean isGranted() {
+        return step.get() == Step.GRANTED;
+    }
+
+    /** Lets the applier write its snapshot, unless it has withdrawn the request. */
+    public void grant() {
+        step.compareAndSet(Step.REQUESTED, Step.GRANTED);
+    }
+
+    /** Marks this replica as one whose reads other replicas serve, until {@link #reset}. */
+    public void leave() {
+        away = true;
+    }
+
+    /** Returns whether other replicas serve the reads, because this one is writing a snapshot or catching up. */
+    public boolean isAway() {
+        return away;
+    }
+
+    /** Lets this replica serve reads again, and the applier request its next turn. */
+    public void reset() {
+        away = false;
+        step.set(Step.IDLE);
+    }
+}
