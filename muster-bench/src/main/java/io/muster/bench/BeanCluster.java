@@ -50,7 +50,7 @@ final class BeanCluster implements AutoCloseable {
     }
 
     /** MicroProfile Config keeps one configuration for each class loader. */
-    private static WeldContainer start(Map<String, String> properties, Class<?>[] beans) {
+    static WeldContainer start(Map<String, String> properties, Class<?>[] beans) {
         Thread thread = Thread.currentThread();
         ClassLoader outer = thread.getContextClassLoader();
         ClassLoader loader = new URLClassLoader(new URL[0], outer);
