@@ -18,6 +18,7 @@
 #   bench.sh clients [rounds [secs]] writes through a client against a follower; cost of 500 idle clients
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
+#   bench.sh entities-against CLASS_PATH [rounds [secs [warm-up secs]]] the same calls against another build
 #   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh jobs [rounds [throughput]] jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
@@ -62,6 +63,7 @@ case "${1:-peers}" in
     clients) program=ClientsBenchmark ;;
     services) program=ServicesBenchmark ;;
     entities) program=EntityBenchmark ;;
+    entities-against) program=EntityComparison ;;
     workflows) program=DbosWorkflows ;;
     growth) program=WorkflowGrowthBenchmark; flags=-Xmx4g ;;
     jobs) program=DbSchedulerJobs; flags=-Xmx4g ;;
