@@ -168,7 +168,7 @@ final class EntityWorker implements PartWorker {
 
     @Override
     public void scan() {
-        leader.read(Inboxes::addresses).forEach(this::notice);
+        leader.read(Inboxes::addresses).stream().sorted().forEach(this::notice);
         direct.closeIdleStreams();
         change(() -> {
             long now = host.nanoTime();

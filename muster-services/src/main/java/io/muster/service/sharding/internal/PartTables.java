@@ -55,8 +55,8 @@ public final class PartTables {
 
     long bytes() {
         long all = bytes;
-        for (LongSupplier weight : weights) {
-            all += weight.getAsLong();
+        for (int i = 0; i < weights.size(); i++) {
+            all += weights.get(i).getAsLong();
         }
         return all;
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
@@ -47,6 +48,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Outbox outbox;
     private final @Nullable FinishedWork finished;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
+    /** The tables of the shard and of its parts, which are weighed after each entry. */
+    private final PartTables[] weighed;
+
     private final ArrayDeque<Outbox.Letter> toSelf = new ArrayDeque<>();
 
     /** The tokens of the leaders that began some work and were not heard of again. */
@@ -74,6 +78,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new Outbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
+        this.weighed = Stream.concat(Stream.of(own), parts.values().stream().map(part -> part.declared))
+                .toArray(PartTables[]::new);
         this.finished = parts.values().stream()
                 .map(part -> part.logic.finished())
                 .filter(Objects::nonNull)
@@ -293,9 +299,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     }
 
     long bytes() {
-        long bytes = own.bytes();
-        for (Mounted<?, ?, ?> part : parts.values()) {
-            bytes += part.declared.bytes();
+        long bytes = 0;
+        for (PartTables each : weighed) {
+            bytes += each.bytes();
         }
         return bytes;
     }
@@ -368,6 +374,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
         @Override
         public boolean full() {
+            if (!ShardState.this.full()) {
+                return false;
+            }
             makeRoom(entry().time().toEpochMilli());
             return ShardState.this.full();
         }

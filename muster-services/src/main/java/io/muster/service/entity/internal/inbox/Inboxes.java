@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -46,7 +47,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     private final Timers<String> due;
     private final Counter lastPosition;
     private final Replies replies;
-    private final TreeMap<Address, TreeMap<Long, String>> inboxes = new TreeMap<>();
+
+    /** The messages of each entity by position. Apply must not iterate over the entities, which have no order. */
+    private final Map<Address, TreeMap<Long, Message>> inboxes = new HashMap<>();
+
     private final Map<StoredMessage.State, TreeSet<String>> byState = new EnumMap<>(StoredMessage.State.class);
 
     /** The reply to a command: the id and position of a new message, or position 0 if nothing has changed. */
@@ -83,19 +87,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     }
 
     private Inboxes(PartTables tables) {
-        messages = tables.table(
-                "messages",
-                String.class,
-                Message.class,
-                (id, message) -> MESSAGE_BYTES
-                        + message.call().to().weight()
-                        + message.call().arguments().size()
-                        + message.failure().length()
-                        + message.call().values().entrySet().stream()
-                                .mapToLong(value -> 100L
-                                        + value.getKey().length()
-                                        + value.getValue().length())
-                                .sum());
+        messages = tables.table("messages", String.class, Message.class, (id, message) -> weight(message));
         states = new SavedStates(tables);
         due = tables.timers("due", String.class);
         lastPosition = tables.counter("position");
@@ -103,21 +95,35 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         messages.index(this::index);
     }
 
+    private static long weight(Message message) {
+        InboxCommand.Call call = message.call();
+        long weight = MESSAGE_BYTES
+                + call.to().weight()
+                + call.arguments().size()
+                + message.failure().length();
+        if (call.context() != null) {
+            for (Map.Entry<String, String> value : call.values().entrySet()) {
+                weight += 100L + value.getKey().length() + value.getValue().length();
+            }
+        }
+        return weight;
+    }
+
     private void index(String id, @Nullable Message before, @Nullable Message after) {
         if (before != null) {
             ids(before.state()).remove(id);
             if (before.inInbox()) {
-                inboxes.computeIfPresent(before.call().to(), (address, inbox) -> {
-                    inbox.remove(before.position());
-                    return inbox.isEmpty() ? null : inbox;
-                });
+                TreeMap<Long, Message> inbox = inboxes.get(before.call().to());
+                if (inbox != null && inbox.remove(before.position()) != null && inbox.isEmpty()) {
+                    inboxes.remove(before.call().to());
+                }
             }
         }
         if (after != null) {
             byState.computeIfAbsent(after.state(), state -> new TreeSet<>()).add(id);
             if (after.inInbox()) {
                 inboxes.computeIfAbsent(after.call().to(), address -> new TreeMap<>())
-                        .put(after.position(), id);
+                        .put(after.position(), after);
             }
         }
     }
@@ -256,9 +262,11 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         states.update(message.call(), done.state(), context);
         remove(message, done.kind(), done.reply(), context);
         done.tells().forEach(tell -> context.send(MessageIds.shard(tell.id()).orElseThrow(), tell));
+        if (done.nested() == null) {
+            return;
+        }
         Map<ShardId, List<String>> finished = new TreeMap<>();
-        for (String id :
-                done.nested() == null ? List.<String>of() : done.nested().ids()) {
+        for (String id : done.nested().ids()) {
             finished.computeIfAbsent(MessageIds.shard(id).orElseThrow(), shard -> new ArrayList<>())
                     .add(id);
         }
@@ -315,10 +323,12 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
 
     /** Returns the first message of an inbox that is not running, or null. In order, a back-off holds up the rest. */
     public @Nullable Message next(Address address, Set<String> running, boolean inOrder) {
-        TreeMap<Long, String> inbox = inboxes.get(address);
-        for (String id : inbox == null ? List.<String>of() : inbox.values()) {
-            Message message = messages.require(id);
-            if (message.state() == StoredMessage.State.QUEUED && !running.contains(id)) {
+        TreeMap<Long, Message> inbox = inboxes.get(address);
+        if (inbox == null) {
+            return null;
+        }
+        for (Message message : inbox.values()) {
+            if (message.state() == StoredMessage.State.QUEUED && !running.contains(message.id())) {
                 return message;
             }
             if (inOrder) {
@@ -330,19 +340,19 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
 
     /** Returns the first message of an inbox, or null. */
     public @Nullable Message first(Address address) {
-        TreeMap<Long, String> inbox = inboxes.get(address);
-        return inbox == null ? null : messages.require(inbox.firstEntry().getValue());
+        TreeMap<Long, Message> inbox = inboxes.get(address);
+        return inbox == null ? null : inbox.firstEntry().getValue();
     }
 
     /** Returns whether an inbox holds a call that an entity has made in order to wait for it. */
     public boolean holdsNestedCall(Address address) {
-        TreeMap<Long, String> inbox = inboxes.get(address);
+        TreeMap<Long, Message> inbox = inboxes.get(address);
         return inbox != null
                 && inbox.values().stream()
-                        .anyMatch(id -> !messages.require(id).call().callers().isEmpty());
+                        .anyMatch(message -> !message.call().callers().isEmpty());
     }
 
-    /** Returns the entities whose inbox is not empty. */
+    /** Returns the entities whose inbox is not empty, in no particular order. */
     public List<Address> addresses() {
         return List.copyOf(inboxes.keySet());
     }

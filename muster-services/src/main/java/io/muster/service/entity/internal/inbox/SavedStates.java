@@ -72,7 +72,9 @@ public final class SavedStates {
     }
 
     private void unbar() {
-        List.copyOf(barred.rows().keySet()).forEach(barred::remove);
+        if (barred.size() > 0) {
+            List.copyOf(barred.rows().keySet()).forEach(barred::remove);
+        }
     }
 
     private long barredUntil(Method method) {
