@@ -9,6 +9,11 @@ public abstract class Rows {
     /** Creates empty rows. */
     protected Rows() {}
 
+    /** Returns what a row adds to the digest of a {@link Table}, given the digests of its key and its value. */
+    protected static long share(long key, long value) {
+        return Tables.mix(key, value);
+    }
+
     /** Returns the number of rows. */
     public abstract int size();
 

@@ -1,6 +1,5 @@
 package io.muster.service.internal;
 
-import io.muster.LargeMap;
 import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ public final class Table<K, V> extends Rows {
 
     private final TypeCodec<K> keys;
     private final TypeCodec<V> values;
-    private final LargeMap<K, Stored<V>> rows = new LargeMap<>();
+    private final RowMap<K, Stored<V>> rows = new RowMap<>();
     private final List<Index<K, V>> indexes = new ArrayList<>();
 
     // The latest rows and their keys. Most rows are replaced or removed soon, and so are never hashed.
@@ -76,7 +76,7 @@ public final class Table<K, V> extends Rows {
 
     /** Returns a row, or null. */
     public @Nullable V find(K key) {
-        Stored<V> stored = rows.get(key);
+        Stored<V> stored = rows.current().get(key);
         return stored == null ? null : stored.row;
     }
 
@@ -124,7 +124,7 @@ public final class Table<K, V> extends Rows {
 
     @Override
     public int size() {
-        return rows.size();
+        return rows.current().size();
     }
 
     /** Returns a read-only view for queries. Its order may differ between replicas. */
@@ -154,8 +154,9 @@ public final class Table<K, V> extends Rows {
 
     @Override
     protected Consumer<Packer> freeze() {
-        Map<K, Stored<V>> frozen = rows.freeze();
+        Supplier<Map<K, Stored<V>>> captured = rows.freeze();
         return out -> {
+            Map<K, Stored<V>> frozen = captured.get();
             out.map(frozen.size());
             frozen.forEach((key, stored) -> {
                 keys.write(out, key);
@@ -167,7 +168,7 @@ public final class Table<K, V> extends Rows {
 
     @Override
     protected void clear() {
-        rows.forEach((key, stored) -> replaced(key, stored, null));
+        rows.current().forEach((key, stored) -> replaced(key, stored, null));
         rows.clear();
         digest = 0;
     }
@@ -183,13 +184,13 @@ public final class Table<K, V> extends Rows {
     private final class View extends AbstractMap<K, V> {
         @Override
         public @Nullable V get(Object key) {
-            Stored<V> stored = rows.get(key);
+            Stored<V> stored = rows.current().get(key);
             return stored == null ? null : stored.row;
         }
 
         @Override
         public boolean containsKey(Object key) {
-            return rows.containsKey(key);
+            return rows.current().containsKey(key);
         }
 
         @Override
@@ -197,14 +198,14 @@ public final class Table<K, V> extends Rows {
             return new AbstractSet<>() {
                 @Override
                 public Iterator<Map.Entry<K, V>> iterator() {
-                    return rows.entrySet().stream()
+                    return rows.current().entrySet().stream()
                             .map(row -> Map.entry(row.getKey(), row.getValue().row))
                             .iterator();
                 }
 
                 @Override
                 public int size() {
-                    return rows.size();
+                    return rows.current().size();
                 }
             };
         }

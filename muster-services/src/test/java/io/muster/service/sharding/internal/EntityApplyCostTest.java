@@ -58,7 +58,7 @@ class EntityApplyCostTest {
         call(0, CALLS);
         allocated = 0;
         call(CALLS, 2 * CALLS);
-        assertTrue(allocated / CALLS <= 2_800, allocated / CALLS + " bytes for a call");
+        assertTrue(allocated / CALLS <= 2_100, allocated / CALLS + " bytes for a call");
     }
 
     /** Replicas of different releases compare these numbers. */

@@ -1,12 +1,9 @@
 package io.muster.service.entity.internal.inbox;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
 import io.muster.service.sharding.internal.PartTables;
 import java.time.Instant;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated replies to persisted calls. One timer sweeps them all, so that a reply costs no entry of its own. */
@@ -30,10 +27,8 @@ public final class Replies {
     private static final int PER_SWEEP = 10_000;
     private static final String SWEEP = "replies";
 
-    private final Table<String, Reply> rows;
+    private final ReplyRows rows = new ReplyRows();
     private final Timers<String> sweep;
-    private final TreeSet<Expiry> brief = new TreeSet<>();
-    private final TreeSet<Expiry> keyed = new TreeSet<>();
 
     /** How a call has ended. */
     public enum Kind {
@@ -45,28 +40,9 @@ public final class Replies {
     /** An encoded result or exception. */
     public record Reply(Kind kind, Bytes body, long until, boolean brief) {}
 
-    private record Expiry(long until, String id) implements Comparable<Expiry> {
-        @Override
-        public int compareTo(Expiry other) {
-            return until != other.until ? Long.compare(until, other.until) : id.compareTo(other.id);
-        }
-    }
-
     Replies(PartTables tables) {
-        rows = tables.table(
-                "replies",
-                String.class,
-                Reply.class,
-                (id, reply) -> 250L + reply.body().size());
+        tables.add("replies", rows, rows::weight);
         sweep = tables.timers("sweep", String.class);
-        rows.index((id, before, after) -> {
-            if (before != null) {
-                (before.brief() ? brief : keyed).remove(new Expiry(before.until(), id));
-            }
-            if (after != null) {
-                (after.brief() ? brief : keyed).add(new Expiry(after.until(), id));
-            }
-        });
     }
 
     @Nullable
@@ -76,9 +52,7 @@ public final class Replies {
 
     void put(String id, Kind kind, Bytes body, long now, long keep) {
         rows.put(id, new Reply(kind, body, now + keep, keep == BRIEFLY));
-        if (brief.size() > BRIEF_MAX) {
-            rows.remove(brief.first().id());
-        }
+        rows.limitBrief(BRIEF_MAX);
         sweepAfter(now + keep);
     }
 
@@ -98,20 +72,18 @@ public final class Replies {
         if (sweep.takeDue(now, 1).isEmpty()) {
             return;
         }
-        sweep(brief, now.toEpochMilli(), 0);
-        sweep(keyed, now.toEpochMilli(), keyedUntil);
+        sweep(true, now.toEpochMilli(), 0);
+        sweep(false, now.toEpochMilli(), keyedUntil);
     }
 
-    private void sweep(SortedSet<Expiry> queue, long now, long notBefore) {
-        for (int i = 0;
-                i < PER_SWEEP
-                        && !queue.isEmpty()
-                        && Math.max(notBefore, queue.first().until()) <= now;
-                i++) {
-            rows.remove(queue.first().id());
+    private void sweep(boolean brief, long now, long notBefore) {
+        ReplyRows.Row first = rows.first(brief);
+        for (int i = 0; i < PER_SWEEP && first != null && Math.max(notBefore, first.until()) <= now; i++) {
+            rows.remove(first.id());
+            first = rows.first(brief);
         }
-        if (!queue.isEmpty()) {
-            sweepAfter(Math.max(notBefore, queue.first().until()));
+        if (first != null) {
+            sweepAfter(Math.max(notBefore, first.until()));
         }
     }
 }

@@ -1,0 +1,178 @@
+package io.muster.service.entity.internal.inbox;
+
+import io.muster.LargeMap;
+import io.muster.codec.Packer;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.Unpacker;
+import io.muster.service.entity.internal.inbox.Replies.Reply;
+import io.muster.service.internal.Rows;
+import io.muster.service.internal.ServiceCodecs;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replies of one shard, by id and in the order of their expiry. They are stored and digested like a table.
+ *
+ * <p>Each call without a key adds a brief reply and displaces the oldest. Those replies are few and expire in almost
+ * the order in which they arrive, so a queue holds them instead of a tree.
+ */
+final class ReplyRows extends Rows {
+    private static final int ROW_BYTES = 250;
+
+    private final TypeCodec<String> ids = ServiceCodecs.of(String.class);
+    private final TypeCodec<Reply> replies = ServiceCodecs.of(Reply.class);
+    private final Map<String, Row> brief = new HashMap<>();
+    private final ArrayDeque<Row> briefOrder = new ArrayDeque<>();
+    private final ArrayDeque<Row> overtaken = new ArrayDeque<>();
+    private final LargeMap<String, Row> keyed = new LargeMap<>();
+    private final TreeSet<Row> keyedOrder = new TreeSet<>();
+    private long digest;
+    private long weight;
+
+    /** A reply with all that its removal needs, because an old reply is no longer in the processor's cache. */
+    record Row(String id, Reply reply, long until, long digest, int weight) implements Comparable<Row> {
+        @Override
+        public int compareTo(Row other) {
+            return until != other.until ? Long.compare(until, other.until) : id.compareTo(other.id);
+        }
+    }
+
+    @Nullable
+    Reply find(String id) {
+        Row row = brief.get(id);
+        if (row == null && !keyed.isEmpty()) {
+            row = keyed.get(id);
+        }
+        return row == null ? null : row.reply;
+    }
+
+    /** Returns the brief or the other reply that expires first, or null. */
+    @Nullable
+    Row first(boolean isBrief) {
+        if (isBrief) {
+            return briefOrder.peekFirst();
+        }
+        return keyedOrder.isEmpty() ? null : keyedOrder.first();
+    }
+
+    void put(String id, Reply reply) {
+        remove(id);
+        add(row(id, reply));
+    }
+
+    private Row row(String id, Reply reply) {
+        return new Row(
+                id,
+                reply,
+                reply.until(),
+                share(ids.digest(id), replies.digest(reply)),
+                ROW_BYTES + reply.body().size());
+    }
+
+    private void add(Row row) {
+        digest += row.digest;
+        weight += row.weight;
+        if (!row.reply.brief()) {
+            keyed.put(row.id, row);
+            keyedOrder.add(row);
+            return;
+        }
+        brief.put(row.id, row);
+        // Log time never goes back, so only replies of the same millisecond are overtaken.
+        while (!briefOrder.isEmpty() && briefOrder.getLast().compareTo(row) > 0) {
+            overtaken.push(briefOrder.removeLast());
+        }
+        briefOrder.addLast(row);
+        while (!overtaken.isEmpty()) {
+            briefOrder.addLast(overtaken.pop());
+        }
+    }
+
+    void remove(String id) {
+        Row row = brief.remove(id);
+        if (row != null) {
+            briefOrder.removeFirstOccurrence(row);
+            subtract(row);
+            return;
+        }
+        row = keyed.isEmpty() ? null : keyed.remove(id);
+        if (row != null) {
+            keyedOrder.remove(row);
+            subtract(row);
+        }
+    }
+
+    /** Removes the oldest brief reply if there are more than a number. */
+    void limitBrief(int max) {
+        if (briefOrder.size() > max) {
+            Row row = briefOrder.removeFirst();
+            brief.remove(row.id);
+            subtract(row);
+        }
+    }
+
+    private void subtract(Row row) {
+        digest -= row.digest;
+        weight -= row.weight;
+    }
+
+    long weight() {
+        return weight;
+    }
+
+    @Override
+    public int size() {
+        return brief.size() + keyed.size();
+    }
+
+    @Override
+    protected long digest() {
+        return digest;
+    }
+
+    @Override
+    protected Consumer<Packer> freeze() {
+        List<Row> frozenBrief = new ArrayList<>(briefOrder);
+        Map<String, Row> frozenKeyed = keyed.freeze();
+        return out -> {
+            out.map(frozenBrief.size() + frozenKeyed.size());
+            frozenBrief.forEach(row -> write(out, row));
+            frozenKeyed.forEach((id, row) -> write(out, row));
+            out.end();
+        };
+    }
+
+    private void write(Packer out, Row row) {
+        ids.write(out, row.id);
+        replies.write(out, row.reply);
+    }
+
+    @Override
+    protected void clear() {
+        brief.clear();
+        briefOrder.clear();
+        keyed.clear();
+        keyedOrder.clear();
+        digest = 0;
+        weight = 0;
+    }
+
+    /** Earlier releases have written the rows in another order. */
+    @Override
+    protected void load(Unpacker in) {
+        List<Row> rows = new ArrayList<>();
+        for (int left = in.map(); left > 0; left--) {
+            rows.add(row(Objects.requireNonNull(ids.read(in)), Objects.requireNonNull(replies.read(in))));
+        }
+        in.end();
+        rows.sort(null);
+        rows.forEach(this::add);
+    }
+}
