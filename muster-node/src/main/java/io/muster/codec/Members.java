@@ -28,12 +28,10 @@ final class Members {
     private final @Nullable RemovedMembers removed;
 
     /**
-     * Which fields were added after a release, as marked by {@link Added}. Such a field is not
+     * A bit for each field that was added after a release, as marked by {@link Added}. Such a field is not
      * encoded while it has its default value.
      */
-    private final boolean[] added;
-
-    private final boolean anyAdded;
+    private final long added;
 
     /** The getters of the members that are encoded as a {@code long}, which most rows have many of; else null. */
     private final Access.@Nullable LongGetter[] numbers;
@@ -88,11 +86,13 @@ final class Members {
         this.owner = owner;
         this.removed = removed;
         this.list = members.toArray(Member[]::new);
-        this.anyAdded = !added.isEmpty();
-        this.added = new boolean[list.length];
+        if (added.length() > Long.SIZE) {
+            throw new IllegalArgumentException(owner + " has an added component after the 64th: use a nested record");
+        }
+        this.added = added.isEmpty() ? 0 : added.toLongArray()[0];
         this.numbers = new Access.@Nullable LongGetter[list.length];
         for (int i = 0; i < list.length; i++) {
-            this.added[i] = added.get(i);
+
             if (LONG.equals(list[i].shape()) && list[i].getter() instanceof Access.LongGetter number) {
                 numbers[i] = number;
             }
@@ -140,25 +140,23 @@ final class Members {
      *     create during decoding
      */
     void write(Packer out, Object target, @Nullable Object initial) {
-        out.map(list.length - omitted(target));
+        long omitted = omitted(target);
+        out.map(list.length - Long.bitCount(omitted));
         Tracker tracker = out.tracker();
         for (int i = 0; i < list.length; i++) {
+            if (has(omitted, i)) {
+                continue;
+            }
             Member member = list[i];
+            out.raw(member.packed().bytes());
             try {
                 Access.LongGetter number = numbers[i];
                 if (number != null && tracker == null) {
-                    long value = number.getLong(target);
-                    if (value != 0 || !added[i]) {
-                        out.raw(member.packed().bytes());
-                        out.integer(value);
-                    }
+                    out.integer(number.getLong(target));
                     continue;
                 }
                 Object value = member.getter().get(target);
-                if (added[i] && isDefault(member, value)) {
-                    continue;
-                }
-                out.raw(member.packed().bytes());
+
                 Object there = initial == null ? null : member.getter().get(initial);
                 Access.Getter field = member.field();
                 if (tracker != null && field != null && value != null) {
@@ -172,14 +170,19 @@ final class Members {
         out.end();
     }
 
-    private int omitted(Object target) {
-        int count = 0;
-        for (int i = 0; anyAdded && i < list.length; i++) {
-            if (added[i] && isDefault(i, target)) {
-                count++;
+    /** Returns a bit for each member that is not encoded. */
+    private long omitted(Object target) {
+        long omitted = 0;
+        for (long left = added; left != 0; left &= left - 1) {
+            if (isDefault(Long.numberOfTrailingZeros(left), target)) {
+                omitted |= Long.lowestOneBit(left);
             }
         }
-        return count;
+        return omitted;
+    }
+
+    private static boolean has(long bits, int index) {
+        return index < Long.SIZE && (bits & (1L << index)) != 0;
     }
 
     private boolean isDefault(int index, Object target) {
@@ -206,13 +209,13 @@ final class Members {
             Access.LongGetter number = numbers[i];
             if (number != null) {
                 long value = number.getLong(target);
-                sum += value == 0 && added[i]
+                sum += value == 0 && has(added, i)
                         ? 0
                         : 1 + Digests.then(member.packed().digest(), Digests.mix(value));
                 continue;
             }
             Object value = member.getter().get(target);
-            if (!added[i] || !isDefault(member, value)) {
+            if (!has(added, i) || !isDefault(member, value)) {
                 sum += 1 + Digests.then(member.packed().digest(), member.shape().fold(value, below));
             }
         }
@@ -323,7 +326,7 @@ final class Members {
         for (int i = from; i < list.length; i++) {
             if (in.skips(list[i].packed().bytes())) {
                 return i;
-            } else if (!added[i]) {
+            } else if (!has(added, i)) {
                 break;
             }
         }

@@ -109,6 +109,15 @@ public final class Packer {
         this.tracker = tracker;
     }
 
+    /** Returns the bytes that a writer packs, and allocates no other buffer. The writer must not keep the packer. */
+    public static byte[] pack(Consumer<Packer> writer) {
+        Packer out = new Packer(SpareBuffers.take());
+        writer.accept(out);
+        byte[] packed = out.toByteArray();
+        SpareBuffers.give(out.buffer);
+        return packed;
+    }
+
     private static VarHandle view(Class<?> arrayOf) {
         return MethodHandles.byteArrayViewVarHandle(arrayOf, ByteOrder.BIG_ENDIAN);
     }

@@ -1,15 +1,20 @@
 package io.muster.service.internal;
 
 import io.muster.codec.DigestedBytes;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string: the form in which user values pass through commands and tables. */
 public final class Bytes extends DigestedBytes implements Comparable<Bytes> {
     /** The string of length 0. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
+
+    /** Creating a digest costs more than hashing a key. */
+    private static final AtomicReference<@Nullable MessageDigest> SPARE_SHA = new AtomicReference<>();
 
     private final byte[] array;
 
@@ -34,8 +39,22 @@ public final class Bytes extends DigestedBytes implements Comparable<Bytes> {
 
     /** Returns the SHA-256 hash. */
     public Bytes hash() {
+        return of(sha256(array));
+    }
+
+    /** Returns the first 64 bits of the SHA-256 hash of an array. */
+    public static long hash64(byte[] bytes) {
+        return ByteBuffer.wrap(sha256(bytes)).getLong();
+    }
+
+    /** Returns the SHA-256 hash of an array. */
+    public static byte[] sha256(byte[] bytes) {
         try {
-            return of(MessageDigest.getInstance("SHA-256").digest(array));
+            MessageDigest spare = SPARE_SHA.getAndSet(null);
+            MessageDigest sha = spare != null ? spare : MessageDigest.getInstance("SHA-256");
+            byte[] hash = sha.digest(bytes);
+            SPARE_SHA.setRelease(sha);
+            return hash;
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }

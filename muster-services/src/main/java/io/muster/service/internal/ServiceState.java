@@ -48,14 +48,15 @@ public final class ServiceState<C, R> implements CommandHandler {
     }
 
     byte[] encode(C command) {
-        Packer out = new Packer();
-        out.integer(logic.level(command));
+        int level = logic.level(command);
         try {
-            commands.write(out, command);
+            return Packer.pack(out -> {
+                out.integer(level);
+                commands.write(out, command);
+            });
         } catch (NotEncodableException e) {
             throw rejected(String.valueOf(e.getMessage()));
         }
-        return out.toByteArray();
     }
 
     /** Encodes a command that the caller submits next, unchanged. */

@@ -156,6 +156,9 @@ public final class TicketTable {
 
     /** Returns the tickets of a run, by step. */
     public List<Ticket> of(long serial) {
+        if (steps.isEmpty()) {
+            return List.of();
+        }
         List<Ticket> found = new ArrayList<>();
         for (Step step : steps.subSet(new Step(serial, Integer.MIN_VALUE), new Step(serial + 1, Integer.MIN_VALUE))) {
             found.add(tickets.require(step));

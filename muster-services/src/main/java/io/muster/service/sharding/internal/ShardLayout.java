@@ -2,12 +2,10 @@ package io.muster.service.sharding.internal;
 
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -87,12 +85,6 @@ public final class ShardLayout {
 
     /** Returns the first 64 bits of the SHA-256 of two texts, joined by a zero byte. Stored data depends on it. */
     static long hash(String first, String second) {
-        try {
-            byte[] text = (first + '\0' + second).getBytes(StandardCharsets.UTF_8);
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
-        }
+        return Bytes.hash64((first + '\0' + second).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ public record RecordedArguments(
     }
 
     private static long digestOf(Bytes encoded) {
-        return ByteBuffer.wrap(Payloads.sha256(encoded.array())).getLong();
+        return Bytes.hash64(encoded.array());
     }
 
     /** Returns only what the comparison needs. */

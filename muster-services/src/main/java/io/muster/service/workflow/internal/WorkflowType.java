@@ -26,6 +26,8 @@ public final class WorkflowType implements RecordedArguments.Callee {
     private final WorkflowOptions options;
     private final TypeCodec<Object> input;
     private final TypeCodec<Object> result;
+    private final String inputLabel;
+    private final String resultLabel;
     private final Instances instances;
     private final Class<?> type;
     private final KnownSignals signals;
@@ -66,6 +68,8 @@ public final class WorkflowType implements RecordedArguments.Callee {
         this.options = options;
         this.input = catalog.payloads().codec(types[0], "the input of " + where);
         this.result = catalog.payloads().codec(types[1], "the result of " + where);
+        this.inputLabel = "the input of workflow '" + options.name() + "'";
+        this.resultLabel = "the result of workflow '" + options.name() + "'";
         this.instances = instances;
         this.type = type;
         this.signals = new KnownSignals(type);
@@ -180,22 +184,22 @@ public final class WorkflowType implements RecordedArguments.Callee {
 
     Bytes encodeInput(@Nullable Object value) {
         catalog.payloads().announce();
-        return Payloads.encode("the input of workflow '" + name() + "'", () -> input.encode(value));
+        return Payloads.encode(inputLabel, () -> input.encode(value));
     }
 
     Bytes encodeRecordedInput(@Nullable Object value) {
-        return Payloads.encode("the input of workflow '" + name() + "'", () -> input.encodeInAnyOrder(value));
+        return Payloads.encode(inputLabel, () -> input.encodeInAnyOrder(value));
     }
 
     @Nullable
     Object input(Bytes bytes) {
-        return Payloads.decode("the input of workflow '" + name() + "'", input, bytes);
+        return Payloads.decode(inputLabel, input, bytes);
     }
 
     /** Decodes the input for the code. It may throw {@link Unreadable}. */
     @Nullable
     Object wholeInput(Bytes bytes) {
-        return catalog.payloads().decodeWhole("the input of workflow '" + name() + "'", input, bytes);
+        return catalog.payloads().decodeWhole(inputLabel, input, bytes);
     }
 
     /** Returns why an input does not fit this code, unless it does or a newer build may have written it. */
@@ -211,11 +215,11 @@ public final class WorkflowType implements RecordedArguments.Callee {
     }
 
     Bytes encodeResult(@Nullable Object value) {
-        return Payloads.encode("the result of workflow '" + name() + "'", () -> result.encode(value));
+        return Payloads.encode(resultLabel, () -> result.encode(value));
     }
 
     @Nullable
     Object result(Bytes bytes) {
-        return Payloads.decode("the result of workflow '" + name() + "'", result, bytes);
+        return Payloads.decode(resultLabel, result, bytes);
     }
 }

@@ -11,7 +11,6 @@ import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
-import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
@@ -21,7 +20,6 @@ import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.Origin;
 import io.muster.service.workflow.internal.journal.state.RunKey;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -166,7 +164,7 @@ final class JournalStarter {
 
     /** Returns the command of a start. */
     static JournalCommand.Start command(RunKey key, StoredStart start, JournalCommand.@Nullable Launch launch) {
-        long hash = ByteBuffer.wrap(Payloads.sha256(start.input().array())).getLong();
+        long hash = Bytes.hash64(start.input().array());
         return new JournalCommand.Start(
                 key,
                 new Origin.Spec(start.version(), start.retention(), start.input(), start.keyWindow()),
@@ -261,7 +259,8 @@ final class JournalStarter {
         for (int i = 0; i < keys.size(); i++) {
             StoredStart stored = starts.get(i);
             RunKey key = new RunKey(stored.type(), keys.get(i));
-            JournalCommand.Start start = command(key, forShard(engine.shard(key), stored), launch(stored, null));
+            ShardId shard = engine.shard(key);
+            JournalCommand.Start start = command(key, forShard(shard, stored), launch(stored, null));
             int size = client.size(start);
             if (size + BATCH_OVERHEAD > commandSize) {
                 throw new CommandRejectedException(
@@ -270,7 +269,7 @@ final class JournalStarter {
                                 + commandSize + ": pass less, or raise that limit",
                         null);
             }
-            ArrayDeque<Batch> ofShard = batches.computeIfAbsent(engine.shard(key), shard -> new ArrayDeque<>());
+            ArrayDeque<Batch> ofShard = batches.computeIfAbsent(shard, first -> new ArrayDeque<>());
             if (ofShard.isEmpty()
                     || ofShard.getLast().starts.size() == BATCH_STARTS_MAX
                     || ofShard.getLast().bytes + size > limit) {

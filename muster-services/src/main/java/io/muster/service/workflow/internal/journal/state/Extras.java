@@ -64,6 +64,12 @@ public record Extras(
             return new Given(attributes, context, deadline, firstSignalKey, admission, next);
         }
 
+        /** Returns whether the start needs neither a timer for its deadline nor a slot of a queue. */
+        boolean letsBeginAtOnce() {
+            return deadline == 0
+                    && (admission == null || admission.claim().queue().isEmpty());
+        }
+
         /** Returns whether the execution is a job. */
         public boolean isJob() {
             return admission != null && admission.scope() == Admission.Scope.JOB;

@@ -329,7 +329,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 ? Extras.Given.NONE
                 : launch.timeLimit() == 0 ? launch.given() : launch.given().withDeadline(begun + launch.timeLimit());
         tables.executions.put(start.key(), Execution.started(origin, Extras.of(given, 0)));
-        if (launch != null) {
+        if (launch != null && (launch.signal() != null || begun > now || !given.letsBeginAtOnce())) {
             change(start.key(), context, run -> run.launch(launch));
         } else {
             context.wakeWorker(new Notice.Ready(origin.serial()));

@@ -51,9 +51,12 @@ final class RunEnding {
      */
     private boolean deliverLateSignal() {
         List<String> unread = run.signals.names();
+        if (unread.isEmpty()) {
+            return false;
+        }
         Set<String> lookedLater = new HashSet<>();
         int look = -1;
-        for (int i = run.length - 1; i >= 0 && !unread.isEmpty(); i--) {
+        for (int i = run.length - 1; i >= 0; i--) {
             Slot row = run.slot(i);
             if (row == null || row.kind() != HistoryEntry.Kind.SIGNAL || row.phase() == Slot.Phase.CANCELLED) {
                 break;
@@ -105,8 +108,10 @@ final class RunEnding {
         endOpenSteps();
         keepFirstInput();
         List<String> unread = run.signals.names();
-        run.unreadAtEnd = run.atLevel2() ? run.signals.oldest(UNREAD_BYTES_MAX) : List.of();
-        run.signals.clear();
+        run.unreadAtEnd = run.atLevel2() && !unread.isEmpty() ? run.signals.oldest(UNREAD_BYTES_MAX) : List.of();
+        if (!unread.isEmpty()) {
+            run.signals.clear();
+        }
         endRun(run.atLevel4() && end != WorkflowState.COMPLETED);
         run.state = end;
         run.result = value;

@@ -16,7 +16,8 @@ record SignalBuffer(JournalTables tables, RunKey key) {
 
     /** Returns the name of each signal, oldest first. */
     List<String> names() {
-        return List.copyOf(unread().values());
+        SortedMap<Long, String> unread = unread();
+        return unread.isEmpty() ? List.of() : List.copyOf(unread.values());
     }
 
     /** Returns the oldest signals, as many as fit a size. */
