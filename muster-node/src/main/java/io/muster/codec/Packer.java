@@ -51,6 +51,7 @@ public final class Packer {
     /** The current nesting depth of the arrays and maps being written, from 0 to {@link #DEPTH_MAX}. */
     private int depth;
 
+    private boolean lent;
     private boolean exact;
     private SortOrders.Policy sortOrders = SortOrders.Policy.IGNORE;
 
@@ -93,8 +94,9 @@ public final class Packer {
         this.frozen = frozen;
     }
 
-    /** Creates an empty packer that overwrites a buffer. */
+    /** Creates an empty packer that overwrites one of the {@link SpareBuffers}. */
     Packer(byte[] buffer) {
+        lent = true;
         this.buffer = buffer;
         sink = null;
         frozen = null;
@@ -478,7 +480,8 @@ public final class Packer {
         if (need > BYTES_MAX) {
             throw tooLong();
         }
-        buffer = Arrays.copyOf(buffer, (int) Math.min(BYTES_MAX, Math.max(need, 2L * buffer.length)));
+        int length = (int) Math.min(BYTES_MAX, Math.max(need, 2L * buffer.length));
+        buffer = lent ? SpareBuffers.exchange(buffer, length) : Arrays.copyOf(buffer, length);
     }
 
     private void drain(OutputStream to) {

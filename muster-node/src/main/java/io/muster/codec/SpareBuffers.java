@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,11 @@ final class SpareBuffers {
 
     private static final int LENGTH_MIN = 512;
     private static final int LENGTH_MAX = 32 << 10;
+    private static final int LARGE_MAX = 512 << 10;
     private static final AtomicReferenceArray<byte @Nullable []> SPARE = new AtomicReferenceArray<>(SLOTS * STRIDE);
+
+    /** All threads share one buffer for larger values, such as bulk starts. */
+    private static final AtomicReference<byte @Nullable []> LARGE = new AtomicReference<>();
 
     private SpareBuffers() {}
 
@@ -29,10 +34,23 @@ final class SpareBuffers {
         return spare != null ? spare : new byte[LENGTH_MIN];
     }
 
+    /** Takes back a full buffer, and returns one of at least a length that begins with the same bytes. */
+    static byte[] exchange(byte[] full, int length) {
+        byte[] large = length > LENGTH_MAX && length <= LARGE_MAX ? LARGE.getAndSet(null) : null;
+        byte[] next = large != null && large.length >= length ? large : new byte[length];
+        System.arraycopy(full, 0, next, 0, full.length);
+        if (full.length <= LENGTH_MAX && length > LENGTH_MAX) {
+            give(full);
+        }
+        return next;
+    }
+
     /** Takes back a buffer that the caller no longer uses. */
     static void give(byte[] buffer) {
         if (buffer.length <= LENGTH_MAX) {
             SPARE.setRelease(slot(), buffer);
+        } else if (buffer.length <= LARGE_MAX) {
+            LARGE.setRelease(buffer);
         }
     }
 }

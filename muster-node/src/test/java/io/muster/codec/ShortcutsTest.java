@@ -100,7 +100,7 @@ class ShortcutsTest {
                 return new Inner(texts.decode(bytes));
             }
         });
-        for (int length : new int[] {10, 1000, 100_000, 10}) {
+        for (int length : new int[] {10, 1000, 100_000, 50_000, 200_000, 600_000, 10}) {
             Outer outer = new Outer("before", new Inner("x".repeat(length)));
             assertEquals(outer, outers.decode(outers.encode(outer)));
         }

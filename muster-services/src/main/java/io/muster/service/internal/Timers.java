@@ -73,6 +73,12 @@ public final class Timers<K> {
         return Optional.ofNullable(table.find(key)).map(due -> Instant.ofEpochMilli(due.time()));
     }
 
+    /** Returns whether the timer of a key is due at an epoch millisecond. */
+    public boolean isSetTo(K key, long millis) {
+        Due due = table.find(key);
+        return due != null && due.time() == millis;
+    }
+
     /** Returns when the first timer is due. */
     public Optional<Instant> next() {
         if (!queue.isEmpty() && isFirstCoarse()) {

@@ -58,4 +58,12 @@ class JobEntriesTest extends JobFixture {
         assertEquals(2, entriesAfterStartOf(new Work("flaky", 1000, 1)));
         assertEquals(2, job().handle("k").history().getFirst().attempts());
     }
+
+    @Test
+    void aStartWithOnlyADeadlineSetsItsTimer() {
+        open();
+        job().enqueue("k", Work.of("slow", 60_000), StartOptions.DEFAULT.withDeadline(Duration.ofSeconds(2)));
+        pass(3);
+        assertEquals(WorkflowState.CANCELLED, stateOf("k"));
+    }
 }

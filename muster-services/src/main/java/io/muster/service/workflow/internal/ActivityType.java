@@ -40,6 +40,8 @@ public final class ActivityType implements RecordedArguments.Callee {
     private static final int CAUSES_MAX = 20;
 
     private final String name;
+    private final String argumentsLabel;
+    private final String resultLabel;
     private final ActivityOptions options;
     private final ArgumentsCodec arguments;
     private final TypeCodec<Object> result;
@@ -79,7 +81,9 @@ public final class ActivityType implements RecordedArguments.Callee {
         this.name = name;
         this.options = options;
         this.arguments = payloads.arguments(method, variables, name);
-        this.result = payloads.codec(resultType, "the result of " + name);
+        this.argumentsLabel = "the arguments of " + name;
+        this.resultLabel = "the result of " + name;
+        this.result = payloads.codec(resultType, resultLabel);
         this.placeholder =
                 returned.isPrimitive() && returned != void.class ? Array.get(Array.newInstance(returned, 1), 0) : null;
         this.body = body;
@@ -173,9 +177,9 @@ public final class ActivityType implements RecordedArguments.Callee {
     /** Calls this activity as a step of the workflow that this thread runs. */
     public @Nullable Object call(@Nullable Object[] values) {
         RunContext context = (RunContext) Objects.requireNonNull(WorkflowThread.context());
-        String what = "the arguments of " + name;
-        Supplier<Bytes> strict = () -> Payloads.encode(what, () -> arguments.encode(values));
-        Supplier<Bytes> lenient = () -> Payloads.encode(what, () -> arguments.encodeInAnyOrder(values));
+
+        Supplier<Bytes> strict = () -> Payloads.encode(argumentsLabel, () -> arguments.encode(values));
+        Supplier<Bytes> lenient = () -> Payloads.encode(argumentsLabel, () -> arguments.encodeInAnyOrder(values));
         return context.call(this, checksArguments ? context.encode(name, strict, lenient) : strict.get());
     }
 
@@ -196,7 +200,7 @@ public final class ActivityType implements RecordedArguments.Callee {
             CurrentActivity.set(null);
         }
         try {
-            return Payloads.encode("the result of " + name, () -> result.encode(value));
+            return Payloads.encode(resultLabel, () -> result.encode(value));
         } catch (ServiceException e) {
             // A retry would repeat the effect, and fail in the same way.
             throw new WorkflowFailure(String.valueOf(e.getMessage()), e);

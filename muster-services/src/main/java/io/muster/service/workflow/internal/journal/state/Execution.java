@@ -136,7 +136,8 @@ public record Execution(
     }
 
     Execution withoutDetails() {
-        return with(origin.withInput(Bytes.EMPTY, null), null, null, extras().with(extras().compensations(), null));
+        Extras kept = extras().retryPoint() == null ? extras() : extras().with(extras().compensations(), null);
+        return with(origin.withInput(Bytes.EMPTY, null), null, null, kept);
     }
 
     private Execution with(Origin nextOrigin, @Nullable Fault nextFault, @Nullable Bytes nextInput, Extras nextExtras) {

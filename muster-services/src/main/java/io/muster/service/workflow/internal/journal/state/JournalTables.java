@@ -242,11 +242,8 @@ public final class JournalTables {
     void scheduleExpiry() {
         ClosedEntry first = closed.firstToExpire();
         long next = Math.min(first == null ? Long.MAX_VALUE : first.expires(), receipts.nextExpiry());
-        if (next != Long.MAX_VALUE) {
-            Instant time = Instant.ofEpochMilli(next);
-            if (timers.due(RETENTION).filter(time::equals).isEmpty()) {
-                timers.set(RETENTION, time);
-            }
+        if (next != Long.MAX_VALUE && !timers.isSetTo(RETENTION, next)) {
+            timers.set(RETENTION, Instant.ofEpochMilli(next));
         }
     }
 
@@ -307,6 +304,10 @@ public final class JournalTables {
     }
 
     Copy withJournal(Execution run, Attachments.@Nullable Kept attached) {
+        Slot only = run.length() == 1 ? slot(run.serial(), 0) : null;
+        if (only != null) {
+            return new Copy(run, Collections.singletonMap(0, only), attached);
+        }
         Map<Integer, Slot> journal = new TreeMap<>();
         for (int i = 0; i < run.length(); i++) {
             Slot slot = slot(run.serial(), i);

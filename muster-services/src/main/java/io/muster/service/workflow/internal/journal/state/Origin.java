@@ -83,6 +83,9 @@ public record Origin(
     }
 
     Origin withInput(Bytes input, @Nullable Parent next) {
+        if (input.size() == 0 && spec.input().size() == 0 && next == null && parent == null) {
+            return this;
+        }
         Spec kept = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
         return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next);
     }
