@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** An unmodifiable map of configuration values, sorted by key, whose {@code toString} hides secrets. */
 public final class MaskedValues extends AbstractMap<String, String> {
@@ -18,6 +19,11 @@ public final class MaskedValues extends AbstractMap<String, String> {
     /** Returns whether the key with this name holds a secret, password or token. */
     public static boolean isSecret(String name) {
         return name.matches(".*[.-](secret|password|token|api-key|webhook-url)s?");
+    }
+
+    @Override
+    public @Nullable String get(@Nullable Object key) {
+        return key instanceof String ? values.get(key) : null;
     }
 
     @Override

@@ -179,7 +179,7 @@ final class CallCostTest {
             // Both include the fixed costs of a turn of each thread, because there is only one caller.
             LongSupplier[] counters = {CallCostTest::threadsCreated, threads::getTotalThreadAllocatedBytes};
             assertAtMost(cost(client::writes, counters), 0.5, 20_000);
-            assertAtMost(cost(client::calls, counters), 2.5, 60_000);
+            assertAtMost(cost(client::calls, counters), 2.5, 40_000);
             assertAtMost(cost(client::steps, counters), 1.8, 70_000);
         }
     }

@@ -94,11 +94,19 @@ final class Activation {
 
     @Nullable
     Object invoke(RpcMethod method, Bytes arguments) throws Exception {
+        return invoke(method, arguments, null);
+    }
+
+    /** Calls a method. The arguments are decoded here unless the caller has done so. */
+    @Nullable
+    Object invoke(RpcMethod method, Bytes arguments, @Nullable Object @Nullable [] decoded) throws Exception {
         if (outdated.getAndSet(false)) {
             reset();
         }
         return invoke(
-                method.method(), object(method.component()), method.arguments().decode(arguments.array()));
+                method.method(),
+                object(method.component()),
+                decoded != null ? decoded : method.arguments().decode(arguments.array()));
     }
 
     private static @Nullable Object invoke(Method method, Object target, @Nullable Object[] arguments)

@@ -46,6 +46,9 @@ final class Delivery implements Activation.Job {
     private final RpcMethod method;
     private @Nullable Turn lastTurn;
 
+    /** The decoded arguments for the first turn. A method may change them, so a further turn decodes its own. */
+    private @Nullable Object @Nullable [] decoded;
+
     Delivery(EntityWorker worker, Activation entity, Inboxes.Message message, RpcMethod method) {
         this.worker = worker;
         this.leader = worker.leader();
@@ -61,7 +64,7 @@ final class Delivery implements Activation.Job {
     @Override
     public void run() throws InterruptedException {
         try {
-            method.requireWhole(
+            decoded = method.requireWhole(
                     worker.registry().waiting().builds(), message.call().arguments());
         } catch (Unreadable newer) {
             worker.hold(entity, newer);
@@ -128,9 +131,11 @@ final class Delivery implements Activation.Job {
     }
 
     private InboxCommand.Done invoke(Turn turn) throws Exception {
+        @Nullable Object[] arguments = decoded;
+        decoded = null;
         return withNested(
                 turn.done(
-                        method.encodeResult(entity.invoke(method, message.call().arguments()))),
+                        method.encodeResult(entity.invoke(method, message.call().arguments(), arguments))),
                 turn);
     }
 

@@ -72,12 +72,18 @@ record RpcMethod(
         }
     }
 
-    /** Throws {@link Unreadable} if the arguments have a part that only a newer build can read. */
-    void requireWhole(Builds builds, Bytes encoded) {
+    /**
+     * Returns the decoded arguments, or null if they are malformed.
+     *
+     * @throws Unreadable if they have a part that only a newer build can read
+     */
+    @Nullable
+    Object @Nullable [] requireWhole(Builds builds, Bytes encoded) {
         try {
-            var unused = builds.read(() -> arguments.decode(encoded.array()));
+            return builds.read(() -> arguments.decode(encoded.array()));
         } catch (MalformedValueException notNewer) {
             // The call decodes the arguments, and fails.
+            return null;
         }
     }
 

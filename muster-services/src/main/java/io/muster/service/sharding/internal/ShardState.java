@@ -318,6 +318,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         private final P logic;
         private @Nullable ApplyContext entry;
         private CallContexts.@Nullable Values callerContext;
+        private @Nullable R lastReply;
+        private Bytes lastEncoded = Bytes.EMPTY;
 
         Mounted(ShardPart<P, C, R> part) {
             this.part = part;
@@ -329,7 +331,17 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             callerContext = values;
             entry = current;
             C command = Objects.requireNonNull(part.commands().decode(body.array()));
-            return Bytes.of(part.replies().encode(logic.apply(command, this)));
+            return encode(logic.apply(command, this));
+        }
+
+        /** Replies are immutable, and the commands of a batch often have the same constant as their reply. */
+        @SuppressWarnings("ReferenceEquality") // equals could cost as much as the encoding
+        private Bytes encode(R reply) {
+            if (lastReply == null || reply != lastReply) {
+                lastEncoded = Bytes.of(part.replies().encode(reply));
+                lastReply = reply;
+            }
+            return lastEncoded;
         }
 
         void tick(ApplyContext current) {

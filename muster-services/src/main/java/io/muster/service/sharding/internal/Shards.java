@@ -187,6 +187,10 @@ final class Shards {
     /** Returns whether a shard has room for more. A size from another node that leaves room is reused for a second. */
     boolean hasRoom(ShardId id, long more, Duration limit) {
         boolean holds = holds(id);
+        // The charged size is at most the whole size, which takes much less work.
+        if (holds && peek(id, ShardState::bytes, Long.MAX_VALUE) <= maxBytes - Math.max(0, more)) {
+            return true;
+        }
         Size known = holds ? null : sizes.get(id);
         if (known != null
                 && known.bytes() + more <= maxBytes
@@ -353,6 +357,9 @@ final class Shards {
 
     /** Waits until a replica can be read after the start of the node, as a write would. */
     void awaitReplay(ShardId id, Duration limit) {
+        if (replayed.contains(id)) {
+            return;
+        }
         long deadline = Waits.deadline(node.host(), limit);
         while (!replayed.contains(id)) {
             try {
