@@ -29,11 +29,11 @@ final class Access {
 
     /** Reads a member of the type {@code long}, also without boxing. */
     interface LongGetter extends Getter {
-        long getLong(Object target);
+        long unboxed(Object target);
 
         @Override
         default Object get(Object target) {
-            return getLong(target);
+            return unboxed(target);
         }
     }
 

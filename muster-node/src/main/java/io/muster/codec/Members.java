@@ -152,7 +152,7 @@ final class Members {
             try {
                 Access.LongGetter number = numbers[i];
                 if (number != null && tracker == null) {
-                    out.integer(number.getLong(target));
+                    out.integer(number.unboxed(target));
                     continue;
                 }
                 Object value = member.getter().get(target);
@@ -188,7 +188,7 @@ final class Members {
     private boolean isDefault(int index, Object target) {
         Access.LongGetter number = numbers[index];
         return number != null
-                ? number.getLong(target) == 0
+                ? number.unboxed(target) == 0
                 : isDefault(list[index], list[index].getter().get(target));
     }
 
@@ -208,7 +208,7 @@ final class Members {
             Member member = list[i];
             Access.LongGetter number = numbers[i];
             if (number != null) {
-                long value = number.getLong(target);
+                long value = number.unboxed(target);
                 sum += value == 0 && has(added, i)
                         ? 0
                         : 1 + Digests.then(member.packed().digest(), Digests.mix(value));
