@@ -78,9 +78,14 @@ class SnapshotTurnTest {
         @Write
         public void pad(byte[] unused) {}
 
-        @Read
+        @Read(timeout = "8s")
         public int balance() {
             return all.getFirst().balance;
+        }
+
+        @Read
+        public int patientBalance() {
+            return balance();
         }
 
         @Read(Consistency.LOCAL)
@@ -211,6 +216,31 @@ class SnapshotTurnTest {
                     saving.end.complete(true);
                     asked.get(1, TimeUnit.MINUTES);
                 }
+            } finally {
+                endSnapshots();
+            }
+        }
+    }
+
+    @Test
+    void aReadWaitsForANewLeaderAndNotForTheSnapshot() throws Exception {
+        try (BeanCluster cluster = new BeanCluster(directory, 2)) {
+            try {
+                cluster.properties.clear();
+                start(cluster, 20);
+                deposit(cluster, 1, 20);
+                Saving saving = nextSnapshot();
+                deposit(cluster, saving.node, 1);
+                int other = 3 - saving.node;
+                cluster.stop(other);
+                Accounts accounts = cluster.on(saving.node, Accounts.class);
+                // A starting container needs the common pool.
+                CompletableFuture<Integer> read =
+                        CompletableFuture.supplyAsync(accounts::patientBalance, Thread::startVirtualThread);
+                holds = false;
+                cluster.start(other, Accounts.class);
+                assertEquals(total, read.get(1, TimeUnit.MINUTES));
+                assertFalse(saving.end.isDone());
             } finally {
                 endSnapshots();
             }

@@ -84,7 +84,7 @@ public final class Releases {
                 agent.connect();
                 turns.put(local.driver().id(), agent);
                 StandbyReads others = new StandbyReads(remote, this::hasEnded);
-                local.handle().reads().routeWith(new TurnReads(local.state().turn(), agent, others, standby));
+                local.handle().reads().routeWith(new TurnReads(local.state(), agent, others, standby));
             }
         });
         if (!readable.isEmpty()) {

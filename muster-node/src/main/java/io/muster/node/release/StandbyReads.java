@@ -89,9 +89,12 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         throw group.unanswered(options, seen, reason);
     }
 
-    /** Runs a read on the first of {@code nodes} that answers it as this node would, or else through {@code local}. */
+    /**
+     * Tries a read on {@code nodes} in turn. It runs through {@code local} if they would not answer it as this node
+     * does, or once there are none.
+     */
     <T extends @Nullable Object> T readOn(
-            List<String> nodes,
+            Supplier<List<String>> nodes,
             ReadOptions options,
             long seen,
             PortableQuery<T> query,
@@ -99,8 +102,13 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
             Supplier<T> local) {
         LockedSection.forbid("a read above LOCAL");
         long deadline = group.host().nanoTime() + options.timeout().toNanos();
-        for (String node : nodes) {
+        int attempt = 0;
+        for (List<String> now = nodes.get(); !now.isEmpty() && !ended.getAsBoolean(); now = nodes.get()) {
             try {
+                if (attempt >= now.size()) {
+                    group.host().sleep(PAUSE);
+                }
+                String node = now.get(attempt++ % now.size());
                 Answer answer = new Call(node, options, seen, deadline).ask(query);
                 if (answer == null) {
                     break;

@@ -61,7 +61,7 @@ final class TurnAgent {
         placement().avoidBusy(peers::isTaking);
     }
 
-    /** Returns the ids of the replicas that can run this node's reads, the leader first. */
+    /** Returns the ids of the replicas that can run this node's reads during its turn, the leader first. */
     List<String> readers() {
         return readers;
     }
@@ -92,6 +92,7 @@ final class TurnAgent {
             Thread.currentThread().interrupt();
         } finally {
             peers.withdraw();
+            readers = List.of();
             turn.reset();
             wakeApplier();
         }
@@ -171,7 +172,7 @@ final class TurnAgent {
         turn.leave();
         host.sleep(POLL);
         try {
-            group.handle().catchUp(election);
+            group.handle().catchUp(election.multipliedBy(5));
         } catch (MusterException e) {
             // Without a quorum the calls wait in any case, and the log still needs the snapshot.
             return;
@@ -180,11 +181,13 @@ final class TurnAgent {
 
     private void chooseReaders(List<Peer> others) {
         long leader = group.status().leader();
-        readers = others.stream()
+        List<String> able = others.stream()
                 .filter(peer -> peer.serves() && peer.sameClasses())
                 .sorted(Comparator.comparing(peer -> peer.key() != leader))
                 .map(Peer::id)
                 .toList();
+        // A late answer must not send reads back here, where they would wait for the whole snapshot.
+        readers = able.isEmpty() ? readers : able;
     }
 
     /** Waits until the applier has finished, and is at most one poll behind the commit index. */

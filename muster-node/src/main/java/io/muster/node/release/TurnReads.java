@@ -2,8 +2,8 @@ package io.muster.node.release;
 
 import io.muster.Consistency;
 import io.muster.node.client.ReadRouter;
+import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.NoLocalStateException;
-import io.muster.node.state.SnapshotTurn;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import java.util.concurrent.CompletableFuture;
@@ -12,20 +12,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads of a replica to another one during its {@link SnapshotTurn}. A {@code LOCAL} read and a read that
- * cannot be sent stay here. Thread-safe.
+ * Sends the reads of a replica to another one during its turn for a snapshot. A read stays here if the local
+ * state is recent enough for it, or if it cannot be sent. Thread-safe.
  *
  * @param remote sends the reads during a turn
  * @param standby serves the reads while this node is on standby; null if the group has no releases
  */
 record TurnReads(
-        SnapshotTurn turn,
+        GroupStateMachine state,
         TurnAgent agent,
         StandbyReads remote,
         @Nullable StandbyReads standby) implements ReadRouter {
     @Override
     public boolean isRemote() {
-        return turn.isAway() || isStandby();
+        return state.turn().isAway() || isStandby();
     }
 
     private boolean isStandby() {
@@ -41,9 +41,11 @@ record TurnReads(
     public <T extends @Nullable Object> T read(
             ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local) {
         try {
-            if (standby == null || (turn.isAway() && !isStandby())) {
-                return options.level() != Consistency.LOCAL && query instanceof PortableQuery<T> portable
-                        ? remote.readOn(agent.readers(), options, seen, portable, onIndex, local)
+            if (standby == null || (state.turn().isAway() && !isStandby())) {
+                boolean recentEnough = options.level() == Consistency.LOCAL
+                        || (options.level() == Consistency.SESSION && seen <= state.applied());
+                return !recentEnough && query instanceof PortableQuery<T> portable
+                        ? remote.readOn(agent::readers, options, seen, portable, onIndex, local)
                         : local.get();
             }
         } catch (NoLocalStateException e) {
