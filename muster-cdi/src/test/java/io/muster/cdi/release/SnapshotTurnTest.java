@@ -102,6 +102,20 @@ class SnapshotTurnTest {
             return node;
         }
 
+        @Read
+        public String wrappedNode() {
+            try {
+                return callersNode();
+            } catch (ContextNotActiveException e) {
+                throw new IllegalStateException("no user", e);
+            }
+        }
+
+        @Read
+        public int missing() {
+            throw new IllegalArgumentException("no account", new ArithmeticException());
+        }
+
         @Snapshot
         void save(SnapshotOut out) {
             // A digest calls this method too.
@@ -267,7 +281,7 @@ class SnapshotTurnTest {
     }
 
     @Test
-    void aReadThatNeedsItsCallersContextRunsOnItsOwnNode() throws Exception {
+    void aReadThatFailsElsewhereRunsOnItsOwnNode() throws Exception {
         try (BeanCluster cluster = new BeanCluster(directory, 2)) {
             try {
                 cluster.properties.clear();
@@ -278,6 +292,10 @@ class SnapshotTurnTest {
                 Saving saving = nextSnapshot();
                 caller = Thread.currentThread();
                 assertEquals("n1", cluster.on(1, Accounts.class).callersNode());
+                assertEquals("n1", cluster.on(1, Accounts.class).wrappedNode());
+                IllegalArgumentException thrown =
+                        assertThrows(IllegalArgumentException.class, cluster.on(1, Accounts.class)::missing);
+                assertTrue(thrown.getCause() instanceof ArithmeticException, "the exception has lost its cause");
                 saving.end.complete(true);
                 asked.get(1, TimeUnit.MINUTES);
             } finally {

@@ -24,7 +24,6 @@ import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
-import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Array;
 import java.time.Duration;
@@ -44,8 +43,6 @@ import org.jspecify.annotations.Nullable;
 public final class CallRouter {
     /** How long the caller of a failed write waits for its own node to apply it. */
     private static final Duration LOCAL_APPLY_WAIT = Duration.ofSeconds(2);
-
-    private static final int CAUSES_MAX = 16;
 
     private final Object identity;
     private final MusterNode node;
@@ -327,14 +324,8 @@ public final class CallRouter {
 
         @Override
         public boolean needsCaller(Answer result) {
-            Throwable cause = result.thrown();
-            for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
-                // The other node lacks the caller's request, or the exception's class did not survive the transfer.
-                if (cause instanceof ContextNotActiveException || cause instanceof ApplicationFailedException) {
-                    return true;
-                }
-            }
-            return false;
+            // The other node lacks the caller's request, and a transferred exception lacks its cause and HTTP entity.
+            return result.thrown() != null;
         }
 
         @Override
