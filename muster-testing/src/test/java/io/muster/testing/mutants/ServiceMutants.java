@@ -67,9 +67,12 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
         String test = mutant.tests().getFirst();
         MutantLoader mutated = MutantLoader.of(mutant, tests);
         if (!passing.contains(test)) {
+            String variant = "without " + mutant.id();
+            // An earlier test may have left static state in the shared classes, which a mutant's own copy does not
+            // have.
             assertEquals(
                     "",
-                    run(test, unchanged, "without " + mutant.id()),
+                    run(test, unchanged, variant).isEmpty() ? "" : run(test, MutantLoader.unchanged(tests), variant),
                     "the test of " + mutant.id() + " fails without the mutant, so it proves nothing");
             passing.add(test);
         }
