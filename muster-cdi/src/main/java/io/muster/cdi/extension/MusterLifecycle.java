@@ -17,6 +17,7 @@ import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.LocalValueCheck;
+import io.muster.cdi.extension.validation.ThreadBoundReads;
 import io.muster.cdi.service.ServiceDeployment;
 import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
@@ -146,7 +147,13 @@ public final class MusterLifecycle {
                 PeerBeans.find(container));
         running = new Running(
                 node,
-                new CallRouter(this, node, plain, machines, deployment.config().calls()));
+                new CallRouter(
+                        this,
+                        node,
+                        plain,
+                        machines,
+                        deployment.config().calls(),
+                        new ThreadBoundReads(container)::contains));
         phase = ClusterStatus.Phase.RUNNING;
         // Only the first listener gets the events since the start, and the services listen too.
         ClassLoader application = Thread.currentThread().getContextClassLoader();

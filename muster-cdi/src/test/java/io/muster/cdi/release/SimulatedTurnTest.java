@@ -5,19 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
+import io.muster.Consistency;
+import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
 import io.muster.node.env.NodeLogger;
+import io.muster.read.ReadOptions;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -113,6 +119,35 @@ class SimulatedTurnTest {
             assertEquals(term, term(sim));
             round(sim, LARGE, sim.ids());
             assertEquals(term + 1, term(sim));
+            assertEquals(List.of(), warnings);
+        }
+    }
+
+    @Test
+    void aClientWritesAndReadsWhileTheReplicasTakeTurns() {
+        Map<String, Bank> banks = new HashMap<>();
+        try (SimNodes sim = SimNodes.builder(1)
+                .nodes(4)
+                .founders(3)
+                .groups(id -> Map.of(GROUP, TypedStateMachine.of(banks.computeIfAbsent(id, key -> new Bank()))))
+                .property("muster.snapshot.entries", "" + ENTRIES)
+                .properties(id -> id.equals("n4") ? Map.of("muster.role", "client") : Map.of())
+                .start()) {
+            long term = term(sim);
+            sim.restart("n4");
+            sim.runFor(Duration.ofSeconds(2));
+            Group client = sim.node("n4").group(GROUP);
+            Duration timeout = Duration.ofSeconds(5);
+            int total = sim.await(client.writeAsync(new Open(LARGE), timeout));
+            for (int i = 0; Stream.of("n1", "n2", "n3").anyMatch(id -> snapshots(sim, id) == 0); i++) {
+                assertTrue(i < 100, "a replica has had no turn");
+                assertEquals(++total, (int) sim.await(client.<Integer>writeAsync(new Open(1), timeout)));
+                assertEquals(total, (int) sim.await(client.readAsync(
+                        ReadOptions.of(Consistency.LINEARIZABLE, timeout),
+                        () -> Objects.requireNonNull(banks.get("n4")).accounts.size())));
+                sim.runFor(Duration.ofMillis(100));
+            }
+            assertNotEquals(term, term(sim));
             assertEquals(List.of(), warnings);
         }
     }

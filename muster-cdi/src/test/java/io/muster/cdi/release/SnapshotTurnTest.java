@@ -16,12 +16,14 @@ import io.muster.cdi.Write;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import jakarta.enterprise.context.ContextNotActiveException;
+import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SnapshotTurnTest {
     private static final int LARGE = 60_000;
     private static final BlockingQueue<Saving> SAVING = new LinkedBlockingQueue<>();
+    private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "default");
     private static volatile boolean holds;
     private static volatile @Nullable Thread caller;
 
@@ -55,11 +58,30 @@ class SnapshotTurnTest {
         int balance;
     }
 
+    public interface TenantSource {
+        String get();
+    }
+
+    @Dependent
+    public static class Tenants implements TenantSource {
+        static String current() {
+            return TENANT.get();
+        }
+
+        @Override
+        public String get() {
+            return Optional.<String>empty().orElseGet(TENANT::get);
+        }
+    }
+
     @Replicated
     public static class Accounts {
         @Inject
         @ConfigProperty(name = "muster.node.id")
         String node;
+
+        @Inject
+        TenantSource tenants;
 
         private final List<Account> all = new ArrayList<>();
 
@@ -112,6 +134,21 @@ class SnapshotTurnTest {
         }
 
         @Read
+        public String tenant() {
+            return Tenants.current();
+        }
+
+        @Read
+        public String injectedTenant() {
+            return tenants.get();
+        }
+
+        @Read
+        public String servingNode() {
+            return node;
+        }
+
+        @Read
         public int missing() {
             throw new IllegalArgumentException("no account", new ArithmeticException());
         }
@@ -143,7 +180,7 @@ class SnapshotTurnTest {
     private void start(BeanCluster cluster, int snapshotEntries) {
         holds = true;
         cluster.properties.put("muster.snapshot.entries", "" + snapshotEntries);
-        cluster.startAll(Accounts.class);
+        cluster.startAll(Accounts.class, Tenants.class);
         cluster.on(1, Accounts.class).open(LARGE);
     }
 
@@ -252,7 +289,7 @@ class SnapshotTurnTest {
                 CompletableFuture<Integer> read =
                         CompletableFuture.supplyAsync(accounts::patientBalance, Thread::startVirtualThread);
                 holds = false;
-                cluster.start(other, Accounts.class);
+                cluster.start(other, Accounts.class, Tenants.class);
                 assertEquals(total, read.get(1, TimeUnit.MINUTES));
                 assertFalse(saving.end.isDone());
             } finally {
@@ -275,6 +312,30 @@ class SnapshotTurnTest {
                 assertNotEquals(first.node, nextSnapshot().node);
                 assertFalse(first.end.isDone());
             } finally {
+                endSnapshots();
+            }
+        }
+    }
+
+    @Test
+    void aReadOfAThreadLocalRunsOnItsOwnNode() throws Exception {
+        try (BeanCluster cluster = new BeanCluster(directory, 2)) {
+            try {
+                cluster.properties.clear();
+                start(cluster, 20);
+                deposit(cluster, 1, 1);
+                CompletableFuture<Void> asked = CompletableFuture.runAsync(
+                        () -> cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT));
+                Saving saving = nextSnapshot();
+                TENANT.set("acme");
+                Accounts accounts = cluster.on(1, Accounts.class);
+                assertEquals("n2", accounts.servingNode());
+                assertEquals("acme", accounts.tenant());
+                assertEquals("acme", accounts.injectedTenant());
+                saving.end.complete(true);
+                asked.get(1, TimeUnit.MINUTES);
+            } finally {
+                TENANT.remove();
                 endSnapshots();
             }
         }

@@ -2,6 +2,7 @@ package io.muster.node.release;
 
 import io.muster.CallInterruptedException;
 import io.muster.Requests;
+import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.node.call.LockedSection;
 import io.muster.node.client.ReadRouter;
@@ -12,12 +13,16 @@ import io.muster.release.PortableQuery;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRouter {
 
     private static final Duration PAUSE = Duration.ofMillis(10);
+    /** How long a replica may be silent before the next one is asked too, unless the read's timeout is short. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
     private static final byte[] STATE = {};
 
     /** The encoded answer of a replica, and the position of the state that gave it. */
@@ -61,19 +69,23 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
             ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local) {
         LockedSection.forbid("a read through another node");
         long deadline = group.host().nanoTime() + options.timeout().toNanos();
+        Calls calls = new Calls(options, seen, deadline);
         String reason = isAlwaysRemote() ? "no member can be reached" : "no node of the active release can be reached";
         try {
             for (int attempt = 0;
                     !ended.getAsBoolean()
-                            && (attempt == 0 || deadline - group.host().nanoTime() > 0);
+                            && (attempt == 0 || deadline - group.host().nanoTime() > 0 || calls.answered() != null);
                     attempt++) {
                 List<String> replicas = group.replicas();
+                Call late = calls.answered();
                 try {
                     if (group.isReplica()) {
                         return local.get();
                     } else if (!replicas.isEmpty()) {
-                        String node = replicas.get(attempt % replicas.size());
-                        return new Call(node, options, seen, deadline).run(query, onIndex);
+                        return calls.next(replicas.get(attempt % replicas.size()))
+                                .run(query, onIndex);
+                    } else if (late != null) {
+                        return late.resume().run(query, onIndex);
                     }
                 } catch (NoLocalStateException e) {
                     reason = "this node cannot use its state until a switch ends or it has reached the leader";
@@ -102,6 +114,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
             Supplier<T> local) {
         LockedSection.forbid("a read above LOCAL");
         long deadline = group.host().nanoTime() + options.timeout().toNanos();
+        Calls calls = new Calls(options, seen, deadline);
         int attempt = 0;
         for (List<String> now = nodes.get(); !now.isEmpty() && !ended.getAsBoolean(); now = nodes.get()) {
             try {
@@ -109,7 +122,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
                     group.host().sleep(PAUSE);
                 }
                 String node = now.get(attempt++ % now.size());
-                Answer answer = new Call(node, options, seen, deadline).ask(query);
+                Answer answer = calls.next(node).ask(query);
                 if (answer == null) {
                     break;
                 }
@@ -120,7 +133,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
                 onIndex.accept(answer.index);
                 return result;
             } catch (Unanswered e) {
-                if (deadline - group.host().nanoTime() < PAUSE.toNanos()) {
+                if (deadline - group.host().nanoTime() < PAUSE.toNanos() && calls.answered() == null) {
                     throw group.unanswered(options, seen, String.valueOf(e.getMessage()));
                 }
             } catch (InterruptedException e) {
@@ -143,18 +156,66 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         });
     }
 
-    /** One attempt of a read on one replica. */
+    /** The calls of one read. A call to a silent replica stays open, because the query may only be slow. */
+    private final class Calls {
+        private final Map<String, Call> byNode = new LinkedHashMap<>();
+        private final ReadOptions options;
+        private final long seen;
+        private final long deadline;
+
+        Calls(ReadOptions options, long seen, long deadline) {
+            this.options = options;
+            this.seen = seen;
+            this.deadline = deadline;
+        }
+
+        /** Returns an open call whose answer has arrived since its last attempt, or null. */
+        @Nullable
+        Call answered() {
+            return byNode.values().stream()
+                    .filter(call -> call.open && call.sent.getLast().isDone())
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        /** Returns the call for the next attempt: one that has been answered, or else that to {@code node}. */
+        Call next(String node) {
+            Call call = answered();
+            if (call == null) {
+                call = byNode.computeIfAbsent(node, id -> new Call(id, options, seen, deadline));
+            }
+            return call.resume();
+        }
+    }
+
+    /** The attempts of a read on one replica. */
     private final class Call {
         private final String node;
         private final ReadOptions options;
         private final long seen;
         private final long deadline;
 
+        /** The answers to the requests so far. An attempt that resumes an open call uses them again, in order. */
+        private final List<CompletableFuture<byte[]>> sent = new ArrayList<>();
+
+        private int used;
+        private boolean open;
+
         Call(String node, ReadOptions options, long seen, long deadline) {
             this.node = node;
             this.options = options;
             this.seen = seen;
             this.deadline = deadline;
+        }
+
+        /** Begins an attempt, which sends its requests anew unless the last one has left the call open. */
+        Call resume() {
+            if (!open) {
+                sent.clear();
+            }
+            open = false;
+            used = 0;
+            return this;
         }
 
         <T extends @Nullable Object> T run(Supplier<T> query, LongConsumer onIndex)
@@ -195,13 +256,13 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         /** Returns the replica's answer, or null if the active release does not know the query. */
         private @Nullable Answer ask(byte[] query) throws Unanswered, InterruptedException {
             Duration left = left();
-            Unpacker in = new Unpacker(await(ReleaseRequests.send(group, node, ReleaseRequests.READ, left, out -> {
+            Unpacker in = new Unpacker(exchange(ReleaseRequests.READ, out -> {
                 out.string(options.level().name());
                 out.integer(options.maxStaleness().orElse(Duration.ZERO).toMillis());
                 out.integer(left.toMillis());
                 out.integer(seen);
                 out.binary(query);
-            })));
+            }));
             return switch (in.integer(0, Integer.MAX_VALUE)) {
                 case ReplicaReads.ANSWERED -> new Answer(in.integer(), in.integer(), whole(in));
                 case ReplicaReads.UNKNOWN_QUERY -> null;
@@ -218,18 +279,28 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             all.writeBytes(in.binary());
             while (all.size() < size) {
-                all.writeBytes(await(ReleaseRequests.send(group, node, ReleaseRequests.REST, left(), out -> {
+                all.writeBytes(exchange(ReleaseRequests.REST, out -> {
                     out.integer(handle);
                     out.integer(all.size());
-                })));
+                }));
             }
             return all.toByteArray();
         }
 
-        private byte[] await(CompletableFuture<byte[]> answer) throws Unanswered, InterruptedException {
+        private byte[] exchange(int operation, Consumer<Packer> arguments) throws Unanswered, InterruptedException {
+            Duration left = left();
+            if (used == sent.size()) {
+                sent.add(ReleaseRequests.send(group, node, operation, left, arguments));
+            }
+            Duration share = options.timeout().dividedBy(4).plusMillis(1);
+            Duration patience = share.compareTo(PATIENCE) < 0 ? share : PATIENCE;
+            boolean last = left.compareTo(patience) <= 0;
             try {
-                return group.host().await(answer, left().plusSeconds(1));
-            } catch (ExecutionException | TimeoutException e) {
+                return group.host().await(sent.get(used++), last ? left.plusSeconds(1) : patience);
+            } catch (TimeoutException e) {
+                open = !last;
+                throw new Unanswered("replica '" + node + "' has not answered");
+            } catch (ExecutionException e) {
                 throw new Unanswered("replica '" + node + "' has not answered: "
                         + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }

@@ -29,9 +29,6 @@ import java.util.Optional;
  * Each turn runs on a thread of its own, and each of its waits has a deadline.
  */
 final class TurnAgent {
-    /** The longest wait for the turns of other replicas, and for catching up afterwards. */
-    private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final LocalGroup group;
@@ -103,7 +100,7 @@ final class TurnAgent {
      * index {@code due}. Returns the last answers.
      */
     private List<Peer> awaitTurn(long due) throws InterruptedException {
-        long deadline = host.nanoTime() + WAIT_MAX.toNanos();
+        long deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
         if (leads() && !peers.announce(TurnPeers.NONE).isEmpty()) {
             // The followers become due at about the same index. If they go first, leadership moves only once.
             host.sleep(election);
@@ -192,7 +189,7 @@ final class TurnAgent {
 
     /** Waits until the applier has finished, and is at most one poll behind the commit index. */
     private void awaitReturn(long due) throws InterruptedException {
-        long deadline = host.nanoTime() + WAIT_MAX.toNanos();
+        long deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
         while (isRunning(deadline)) {
             boolean written = !turn.isGranted();
             Status seen = group.status();
@@ -200,7 +197,7 @@ final class TurnAgent {
             host.sleep(POLL);
             if (!written) {
                 // The health check watches an applier that hangs.
-                deadline = host.nanoTime() + WAIT_MAX.toNanos();
+                deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
             } else if (!turn.isAway() || group.state().applied() >= committed) {
                 return;
             }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the reads of a replica to another one during its turn for a snapshot. A read stays here if the local
- * state is recent enough for it, or if it cannot be sent. Thread-safe.
+ * state is recent enough for it, if it depends on the caller's thread, or if it cannot be sent. Thread-safe.
  *
  * @param remote sends the reads during a turn
  * @param standby serves the reads while this node is on standby; null if the group has no releases
@@ -44,7 +44,7 @@ record TurnReads(
             if (standby == null || (state.turn().isAway() && !isStandby())) {
                 boolean recentEnough = options.level() == Consistency.LOCAL
                         || (options.level() == Consistency.SESSION && seen <= state.applied());
-                return !recentEnough && query instanceof PortableQuery<T> portable
+                return !recentEnough && query instanceof PortableQuery<T> portable && !portable.usesCallersThread()
                         ? remote.readOn(agent::readers, options, seen, portable, onIndex, local)
                         : local.get();
             }

@@ -15,9 +15,10 @@ import java.util.TreeMap;
 final class Captures {
     /**
      * How long a snapshot request stays open while its caller has not yet chosen the log index of the snapshot. The
-     * caller may be on another node and may have crashed, so the request fails after this time.
+     * caller may be on another node and may have crashed, so the request fails after this time. The caller may first
+     * have to wait for the turn of any group in its backup.
      */
-    static final Duration LAPSE = Duration.ofMinutes(1);
+    static final Duration LAPSE = SnapshotTurn.WAIT_MAX.plusMinutes(1);
 
     private static final class Open {
         final ApplyTask.Snapshot task;

@@ -2,6 +2,7 @@ package io.muster.node.state;
 
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * finishes a turn. A coordinator grants it once other replicas serve this node's callers. Thread-safe.
  */
 public final class SnapshotTurn {
+    /** The longest wait for the turns of other replicas, and for catching up afterwards. */
+    public static final Duration WAIT_MAX = Duration.ofMinutes(2);
+
     private enum Step {
         IDLE,
         REQUESTED,

@@ -26,6 +26,7 @@ import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,13 @@ class ApplierTest {
         assertEquals(true, capture.ready().getNow(false));
         applier.doWork(Captures.LAPSE.toNanos());
         assertEquals(false, capture.stored().getNow(true));
+    }
+
+    @Test
+    void snapshotRequestOutlastsTheLongestWaitForATurn() {
+        Capture capture = capture();
+        applier.doWork(Duration.ofMinutes(2).plusSeconds(30).toNanos());
+        assertEquals(false, capture.stored().isDone());
     }
 
     /** Guards against: a slow applier fails on the replaced snapshot and halts the node. */

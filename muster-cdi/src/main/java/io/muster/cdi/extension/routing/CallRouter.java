@@ -26,6 +26,7 @@ import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Array;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,18 +51,22 @@ public final class CallRouter {
     private final ReplicaInstances instances;
     private final Map<String, BeanStateMachine> machines;
     private final MusterConfig.Calls defaults;
+    /** Tells whether a read of a bean class depends on the caller's thread. */
+    private final BiPredicate<Class<?>, Method> threadBound;
 
     public CallRouter(
             Object identity,
             MusterNode node,
             ReplicaInstances instances,
             Map<String, BeanStateMachine> machines,
-            MusterConfig.Calls defaults) {
+            MusterConfig.Calls defaults,
+            BiPredicate<Class<?>, Method> threadBound) {
         this.identity = identity;
         this.node = node;
         this.instances = instances;
         this.machines = machines;
         this.defaults = defaults;
+        this.threadBound = threadBound;
     }
 
     public @Nullable Object route(InvocationContext call, CallerContext caller) throws Exception {
@@ -258,7 +264,7 @@ public final class CallRouter {
     @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
     private @Nullable Object read(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
-        BeanQuery query = new BeanQuery(bean, method, call.getTarget(), call.getParameters());
+        BeanQuery query = new BeanQuery(bean, method, call.getMethod(), call.getTarget(), call.getParameters());
 
         ReadOptions options = options(method, caller.block());
         Group group = groupOf(bean, caller);
@@ -295,12 +301,14 @@ public final class CallRouter {
     private final class BeanQuery implements PortableQuery<Answer> {
         private final ReplicatedBean<?> bean;
         private final ReadMethod method;
+        private final Method code;
         private final Object target;
         private final @Nullable Object[] arguments;
 
-        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Object target, @Nullable Object[] arguments) {
+        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Method code, Object target, @Nullable Object[] arguments) {
             this.bean = bean;
             this.method = method;
+            this.code = code;
             this.target = target;
             this.arguments = arguments;
         }
@@ -320,6 +328,11 @@ public final class CallRouter {
         @Override
         public byte @Nullable [] encode() {
             return RemoteReads.encode(bean, method, arguments);
+        }
+
+        @Override
+        public boolean usesCallersThread() {
+            return threadBound.test(bean.javaClass(), code);
         }
 
         @Override

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the methods that the code of one workflow can reach. It does not enter JDK or Jakarta code.
+ * Visits the methods that one workflow or read can reach. It does not enter JDK or Jakarta code.
  *
  * <p>A virtual call goes to each known receiver of its type. The receivers are the workflow, the beans in the fields
  * that visited code reads, and the classes that visited code instantiates. An implementation that is injected
@@ -66,7 +66,9 @@ final class WorkflowWalk {
         this.guide = guide;
     }
 
-    void from(Class<?> workflow, Method run) {
+    /** Visits what a method of a bean reaches. Returns false if the walk was cut, or a class could not be read. */
+    boolean from(Class<?> workflow, Method run) {
+        boolean complete = true;
         addBean(workflow);
         enter(run);
         while (!open.isEmpty() && seen.size() <= METHODS_MAX) {
@@ -74,8 +76,10 @@ final class WorkflowWalk {
                 visit(open.remove());
             } catch (IOException | LinkageError | TypeNotPresentException unreadable) {
                 // The checks at run time remain for a class that has no file or lacks an optional dependency.
+                complete = false;
             }
         }
+        return complete && open.isEmpty();
     }
 
     private void enter(Executable method) {
