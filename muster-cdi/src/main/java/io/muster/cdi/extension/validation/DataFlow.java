@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.ClassFile.Descriptor;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import jakarta.inject.Provider;
 import java.io.IOException;

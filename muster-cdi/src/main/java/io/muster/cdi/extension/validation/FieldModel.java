@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DataFlow.Context;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

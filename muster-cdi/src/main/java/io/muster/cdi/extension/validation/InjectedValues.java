@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.Deterministic;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.TypeVariables;
 import jakarta.enterprise.inject.AmbiguousResolutionException;

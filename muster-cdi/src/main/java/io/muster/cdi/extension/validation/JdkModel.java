@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.validation.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.DataFlow.Context;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.validation.DataFlow.Entry;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.TypeVariables;
 import jakarta.annotation.PostConstruct;

@@ -10,6 +10,7 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DataFlow.Entry;
 import io.muster.cdi.extension.validation.DataFlow.Findings;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.TypeVariables;
 import io.muster.release.ReleaseKey;

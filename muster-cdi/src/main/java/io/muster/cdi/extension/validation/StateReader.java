@@ -4,6 +4,7 @@ import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
