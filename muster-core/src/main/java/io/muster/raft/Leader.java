@@ -105,6 +105,11 @@ final class Leader implements RoleState {
     }
 
     private void append(List<Entry> entries) {
+        appendLocally(entries);
+        replication.sendToAll();
+    }
+
+    private void appendLocally(List<Entry> entries) {
         long bytes = 0;
         for (Entry entry : entries) {
             bytes += entry.bytes();
@@ -119,7 +124,6 @@ final class Leader implements RoleState {
         }
         uncommitted.addLast(new Uncommitted(entries.getLast().index(), bytes));
         uncommittedBytes += bytes;
-        replication.sendToAll();
     }
 
     @Override
@@ -133,6 +137,7 @@ final class Leader implements RoleState {
         if (state.now() >= stepDownAt) {
             return stepDown();
         }
+        replication.sendDeferred();
         transfer.tick();
         reconfiguration.tick();
         if (state.now() >= beatAt) {
@@ -148,7 +153,7 @@ final class Leader implements RoleState {
         if (state.isQuiescent()) {
             return quiescence.due();
         }
-        boolean urgent = state.commit() > announcedCommit || transfer.underway();
+        boolean urgent = state.commit() > announcedCommit || transfer.underway() || replication.hasDeferred();
         return urgent ? state.now() : Math.min(beatAt, stepDownAt);
     }
 
@@ -200,7 +205,7 @@ final class Leader implements RoleState {
     }
 
     @Override
-    public RoleState onProposed(List<Proposal> proposals) {
+    public RoleState onProposed(List<Proposal> proposals, boolean quorumFirst) {
         quiescence.wake();
         List<Entry> entries = new ArrayList<>(proposals.size());
         long index = state.log.lastIndex();
@@ -217,7 +222,8 @@ final class Leader implements RoleState {
             state.effects.add(new Effect.Accepted(proposal.token(), entry.id()));
         }
         if (!entries.isEmpty()) {
-            append(entries);
+            appendLocally(entries);
+            replication.sendNew(quorumFirst);
         }
         return this;
     }
@@ -276,6 +282,7 @@ final class Leader implements RoleState {
         Invariant.check(
                 state.log.termAt(index) == state.term(), "S8", () -> "commit of " + index + " in term " + state.term());
         state.commitTo(index);
+        replication.markPrompt(Progress::match, index);
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= index) {
             uncommittedBytes -= uncommitted.removeFirst().bytes;
         }
@@ -347,7 +354,7 @@ final class Leader implements RoleState {
             long confirmed = replication.confirmedRound();
             if (confirmed > confirmedRound) {
                 confirmedRound = confirmed;
-                replication.markPrompt(confirmed);
+                replication.markPrompt(each -> each.ackedRound, confirmed);
             }
             lease.confirmed(confirmed);
             reads.confirm(confirmed);
@@ -366,6 +373,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onReadIndex(Message.ReadIndex message) {
+        replication.sendDeferred();
         ask(message.from(), message.read(), message.lease());
         return this;
     }

@@ -45,7 +45,7 @@ final class Progress {
     long contact;
     /** The highest heartbeat round that the follower has answered. */
     long ackedRound;
-    /** Whether the follower was among those whose answers confirmed the latest heartbeat round. */
+    /** Whether the follower was among those whose answers completed the latest commit or heartbeat round. */
     boolean prompt;
     /** The heartbeat round in which the follower agreed that heartbeats stop while the group is idle, or 0. */
     long quiescedRound;

@@ -55,7 +55,8 @@ public final class Replica {
         switch (input) {
             case Input.Tick tick -> tick(tick.now());
             case Input.Received received -> receive(received.message());
-            case Input.Proposed proposed -> roleState = roleState.onProposed(proposed.proposals());
+            case Input.Proposed proposed ->
+                roleState = roleState.onProposed(proposed.proposals(), proposed.quorumFirst());
             case Input.ReadAsked asked -> roleState = roleState.onReadAsked(asked.read(), asked.lease());
             case Input.MembershipAsked asked ->
                 roleState = roleState.onMembershipAsked(asked.request(), asked.changes());

@@ -20,6 +20,7 @@ final class Replication {
     private final ReplicaState state;
     private final List<Progress> peers = new ArrayList<>();
     private long request;
+    private boolean deferred;
 
     Replication(ReplicaState state, long next) {
         this.state = state;
@@ -72,7 +73,35 @@ final class Replication {
         return null;
     }
 
+    /**
+     * Sends new entries. With {@code quorumFirst}, only the prompt followers get them now. The others get several batches
+     * at once from {@link #sendDeferred}, which saves their fsyncs.
+     */
+    void sendNew(boolean quorumFirst) {
+        if (!quorumFirst) {
+            sendToAll();
+            return;
+        }
+        deferred = true;
+        for (Progress each : peers) {
+            if (each.prompt) {
+                send(each);
+            }
+        }
+    }
+
+    boolean hasDeferred() {
+        return deferred;
+    }
+
+    void sendDeferred() {
+        if (deferred) {
+            sendToAll();
+        }
+    }
+
     void sendToAll() {
+        deferred = false;
         for (Progress each : peers) {
             send(each);
         }
@@ -223,11 +252,11 @@ final class Replication {
     }
 
     /**
-     * Marks the followers that have answered a round which has just been confirmed. They are a quorum with the leader.
+     * Marks the followers whose counter has reached a value that a majority has just reached.
      */
-    void markPrompt(long round) {
+    void markPrompt(ToLongFunction<Progress> counter, long value) {
         for (int i = 0; i < peers.size(); i++) {
-            peers.get(i).prompt = peers.get(i).ackedRound >= round;
+            peers.get(i).prompt = counter.applyAsLong(peers.get(i)) >= value;
         }
     }
 

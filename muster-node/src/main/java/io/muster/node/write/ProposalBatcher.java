@@ -37,6 +37,9 @@ public final class ProposalBatcher implements OpenBatch {
     private static final int BATCH_ENTRIES = 4096;
     private static final int BATCH_BYTES = 1 << 20;
 
+    /** The number of looping callers from which their batches go to a quorum first. */
+    private static final int QUORUM_FIRST_MIN = 4;
+
     private record Accepted(EntryId id, Waiter waiter) {}
 
     private final InstantSource clock;
@@ -45,7 +48,7 @@ public final class ProposalBatcher implements OpenBatch {
     private int batchBytes;
     private long tokens;
 
-    private final ArrayDeque<List<Proposal>> closed = new ArrayDeque<>();
+    private final ArrayDeque<Input.Proposed> closed = new ArrayDeque<>();
     private long closedBytes;
     private boolean pauseRequested;
     private long pauseEnd;
@@ -177,16 +180,18 @@ public final class ProposalBatcher implements OpenBatch {
 
     private void flush() {
         if (!batch.isEmpty()) {
+            // Callers on other nodes, and requests that count each millisecond, get the fastest of all followers.
+            closed.addLast(
+                    new Input.Proposed(batch, loopingWrites == batch.size() && loopingWrites >= QUORUM_FIRST_MIN));
             looping.appended(loopingWrites, now);
             loopingWrites = 0;
-            closed.addLast(batch);
             closedBytes += batchBytes;
             batch = new ArrayList<>(batch.size());
             batchBytes = 0;
         }
         while (!paused && !closed.isEmpty()) {
             closedBytes = 0;
-            replica.accept(new Input.Proposed(closed.removeFirst()));
+            replica.accept(closed.removeFirst());
         }
     }
 
