@@ -74,8 +74,8 @@ final class Replication {
     }
 
     /**
-     * Sends new entries. With {@code quorumFirst}, only the prompt followers get them now. The others get several batches
-     * at once from {@link #sendDeferred}, which saves their fsyncs.
+     * Sends new entries. With {@code quorumFirst}, only the prompt followers get them now. The others get several
+     * batches at once from {@link #sendDeferred}, which saves their fsyncs.
      */
     void sendNew(boolean quorumFirst) {
         if (!quorumFirst) {
