@@ -21,7 +21,8 @@ public final class LockedSection {
     private static final ThreadLocal<@Nullable LockedSection> CURRENT = new ThreadLocal<>();
 
     private final Thread owner = Thread.currentThread();
-    private final List<Runnable> deferred = new ArrayList<>();
+    // Almost every query defers nothing, and should not pay for a list.
+    private List<Runnable> deferred = List.of();
     private int depth;
 
     private LockedSection() {}
@@ -83,6 +84,9 @@ public final class LockedSection {
             return call.get();
         }
         Deferred<T> future = new Deferred<>(section, null);
+        if (section.deferred.isEmpty()) {
+            section.deferred = new ArrayList<>();
+        }
         section.deferred.add(() -> future.send(environment, call));
         return future;
     }
