@@ -73,7 +73,8 @@ public final class LoopingCallers {
 
     /** Records that the leader appends the writes of the given number of looping callers. */
     public void appended(int callers, long now) {
-        if (callers > 0) {
+        // A lone caller has nobody to wait for, and would only pay for the timer.
+        if (callers > 1) {
             expected.addAndGet(callers);
             committed = false;
             deadline = now + HOLD_NANOS;
