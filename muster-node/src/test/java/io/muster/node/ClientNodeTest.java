@@ -229,6 +229,9 @@ class ClientNodeTest {
                 cluster.start(0);
                 write(client, "a");
             }
+            // A write can return before the leader's first report, from which the client learns the log's length.
+            long term = cluster.leader().status().term();
+            Await.until("the report", () -> client.glance(GROUP).term() == term);
             cluster.stop(0);
             whileStopped.run();
             cluster.start(0);
