@@ -148,7 +148,7 @@ final class Candidate implements RoleState {
     }
 
     @Override
-    public RoleState onProposed(List<Proposal> proposals, boolean quorumFirst) {
+    public RoleState onProposed(List<Proposal> proposals) {
         for (Proposal proposal : proposals) {
             state.effects.add(new Effect.RefuseProposal(proposal.token(), new Refusal.NotLeader(0)));
         }

@@ -310,7 +310,7 @@ final class Follower implements RoleState {
     }
 
     @Override
-    public RoleState onProposed(List<Proposal> proposals, boolean quorumFirst) {
+    public RoleState onProposed(List<Proposal> proposals) {
         for (Proposal proposal : proposals) {
             state.effects.add(new Effect.RefuseProposal(proposal.token(), new Refusal.NotLeader(state.leader)));
         }

@@ -14,19 +14,10 @@ public sealed interface Input {
     /** Delivers a message whose sender the transport has verified. */
     record Received(Message message) implements Input {}
 
-    /**
-     * Requests that one or more entries be appended, in list order.
-     *
-     * @param quorumFirst whether the followers that a commit does not need may get the entries at the next tick
-     */
-    record Proposed(List<Proposal> proposals, boolean quorumFirst) implements Input {
+    /** Requests that one or more entries be appended, in list order. */
+    record Proposed(List<Proposal> proposals) implements Input {
         public Proposed {
             proposals = List.copyOf(proposals);
-        }
-
-        /** Creates a request whose entries are sent to all followers at once. */
-        public Proposed(List<Proposal> proposals) {
-            this(proposals, false);
         }
     }
 

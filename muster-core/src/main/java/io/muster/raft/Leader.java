@@ -72,6 +72,10 @@ final class Leader implements RoleState {
         return replication.compactionLimit(base);
     }
 
+    void sendToQuorumFirst(boolean enabled) {
+        replication.quorumFirst = enabled;
+    }
+
     List<Progress> peers() {
         return replication.peers();
     }
@@ -205,7 +209,7 @@ final class Leader implements RoleState {
     }
 
     @Override
-    public RoleState onProposed(List<Proposal> proposals, boolean quorumFirst) {
+    public RoleState onProposed(List<Proposal> proposals) {
         quiescence.wake();
         List<Entry> entries = new ArrayList<>(proposals.size());
         long index = state.log.lastIndex();
@@ -223,7 +227,7 @@ final class Leader implements RoleState {
         }
         if (!entries.isEmpty()) {
             appendLocally(entries);
-            replication.sendNew(quorumFirst);
+            replication.sendNew();
         }
         return this;
     }

@@ -55,8 +55,7 @@ public final class Replica {
         switch (input) {
             case Input.Tick tick -> tick(tick.now());
             case Input.Received received -> receive(received.message());
-            case Input.Proposed proposed ->
-                roleState = roleState.onProposed(proposed.proposals(), proposed.quorumFirst());
+            case Input.Proposed proposed -> roleState = roleState.onProposed(proposed.proposals());
             case Input.ReadAsked asked -> roleState = roleState.onReadAsked(asked.read(), asked.lease());
             case Input.MembershipAsked asked ->
                 roleState = roleState.onMembershipAsked(asked.request(), asked.changes());
@@ -331,6 +330,16 @@ public final class Replica {
      */
     public boolean isSyncing() {
         return halted == null && roleState instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
+    }
+
+    /**
+     * Sets whether this leader sends the entries that are proposed next only to a quorum at once. The other followers
+     * then get them at the next tick. Has no effect unless this replica leads.
+     */
+    public void sendToQuorumFirst(boolean enabled) {
+        if (roleState instanceof Leader leader) {
+            leader.sendToQuorumFirst(enabled);
+        }
     }
 
     /** Returns the newest membership, committed or not. It is empty if none is known. */

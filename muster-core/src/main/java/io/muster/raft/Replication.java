@@ -22,6 +22,9 @@ final class Replication {
     private long request;
     private boolean deferred;
 
+    /** Whether proposed entries go to a quorum first; see {@link Replica#sendToQuorumFirst}. */
+    boolean quorumFirst;
+
     Replication(ReplicaState state, long next) {
         this.state = state;
         follow(next);
@@ -77,7 +80,7 @@ final class Replication {
      * Sends new entries. With {@code quorumFirst}, only the prompt followers get them now. The others get several
      * batches at once from {@link #sendDeferred}, which saves their fsyncs.
      */
-    void sendNew(boolean quorumFirst) {
+    void sendNew() {
         if (!quorumFirst) {
             sendToAll();
             return;

@@ -34,7 +34,7 @@ sealed interface RoleState permits Follower, Candidate, Leader {
     RoleState onReadIndex(Message.ReadIndex message);
 
     /** Handles a request to append entries. */
-    RoleState onProposed(List<Proposal> proposals, boolean quorumFirst);
+    RoleState onProposed(List<Proposal> proposals);
 
     /** Handles a local request for a read index. If {@code lease} is true, the leader's lease may confirm it. */
     RoleState onReadAsked(long read, boolean lease);

@@ -416,8 +416,9 @@ class LeaderTest {
         leader.receive(leader.ack(2, 1));
         leader.receive(leader.ack(3, 1));
         List<Proposal> one = List.of(new Proposal(1, EntryKind.COMMAND, Payload.wrap(new byte[4])));
+        leader.replica.sendToQuorumFirst(true);
         for (int i = 0; i < 2; i++) {
-            List<Message.Append> first = messages(leader.step(new Input.Proposed(one, true)), Message.Append.class);
+            List<Message.Append> first = messages(leader.step(new Input.Proposed(one)), Message.Append.class);
             assertEquals(List.of(2L), first.stream().map(Message.Append::to).toList());
         }
         List<Message.Append> later = messages(leader.tick(1), Message.Append.class);

@@ -90,7 +90,7 @@ public final class GroupDriver {
                 new StateTraffic(groupContext, outlets, () -> snapshot().status());
         this.timeOf = outlets::timeOf;
 
-        this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::step);
+        this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::append);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(),
                 groupContext.node(),
@@ -245,6 +245,11 @@ public final class GroupDriver {
         begin();
         changed = true;
         steps.take(input, outlets.tick());
+    }
+
+    private void append(Input batch) {
+        replica.sendToQuorumFirst(proposals.isQuorumFirst());
+        step(batch);
     }
 
     private void reading(long index) {

@@ -48,7 +48,7 @@ public final class ProposalBatcher implements OpenBatch {
     private int batchBytes;
     private long tokens;
 
-    private final ArrayDeque<Input.Proposed> closed = new ArrayDeque<>();
+    private final ArrayDeque<List<Proposal>> closed = new ArrayDeque<>();
     private long closedBytes;
     private boolean pauseRequested;
     private long pauseEnd;
@@ -60,6 +60,7 @@ public final class ProposalBatcher implements OpenBatch {
     private final LoopingCallers looping = new LoopingCallers();
     // The number of writes in the open batch whose callers are looping.
     private int loopingWrites;
+    private boolean quorumFirst;
     private boolean leads;
     private long now;
     // The calls whose proposals the local Raft replica has not yet accepted or refused, oldest first. The replica
@@ -178,11 +179,16 @@ public final class ProposalBatcher implements OpenBatch {
         return looping.needsTimer();
     }
 
+    /** Returns whether the batch that is being passed to the Raft replica may go to a quorum first. */
+    public boolean isQuorumFirst() {
+        return quorumFirst;
+    }
+
     private void flush() {
+        // Every other write commits with the fastest of all followers.
+        quorumFirst = closed.isEmpty() && loopingWrites == batch.size() && loopingWrites >= QUORUM_FIRST_MIN;
         if (!batch.isEmpty()) {
-            // Callers on other nodes, and requests that count each millisecond, get the fastest of all followers.
-            closed.addLast(
-                    new Input.Proposed(batch, loopingWrites == batch.size() && loopingWrites >= QUORUM_FIRST_MIN));
+            closed.addLast(batch);
             looping.appended(loopingWrites, now);
             loopingWrites = 0;
             closedBytes += batchBytes;
@@ -191,7 +197,7 @@ public final class ProposalBatcher implements OpenBatch {
         }
         while (!paused && !closed.isEmpty()) {
             closedBytes = 0;
-            replica.accept(closed.removeFirst());
+            replica.accept(new Input.Proposed(closed.removeFirst()));
         }
     }
 

@@ -234,4 +234,19 @@ class ProposalBatcherTest {
         }
         assertEquals(false, new LoopingCallers().begin(now));
     }
+
+    @Test
+    void onlyABatchOfManyLoopingCallersGoesToAQuorumFirst() {
+        for (int i = 1; i <= 4; i++) {
+            proposeLooping(i);
+        }
+        batchesAt(0, true);
+        assertEquals(true, proposals.isQuorumFirst());
+        for (int i = 5; i <= 8; i++) {
+            proposeLooping(i);
+        }
+        propose(9);
+        batchesAt(0, true);
+        assertEquals(false, proposals.isQuorumFirst());
+    }
 }
