@@ -251,6 +251,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         if (attempt.token() != token.value()) {
             return new ShardReply.Stale();
         }
+        String[] name = attempt.work().split("/", 2);
+        if (currentLevel() >= 4 && mounted(name[0]).logic.hasEnded(name[1])) {
+            // The work has ended since the leader read it, so nothing would ever remove its row.
+            return new ShardReply.Done(0);
+        }
         Attempts before = attempts.find(attempt.work());
         TreeSet<Long> tokens = new TreeSet<>(before == null ? List.of() : before.tokens());
         tokens.add(attempt.token());

@@ -307,6 +307,11 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     }
 
     @Override
+    public boolean hasEnded(String work) {
+        return messages.find(work) == null;
+    }
+
+    @Override
     public void tick(PartContext<InboxCommand> context) {
         for (String id : due.takeDue(context.entry().time(), Timers.PER_TICK)) {
             Message message = messages.require(id);

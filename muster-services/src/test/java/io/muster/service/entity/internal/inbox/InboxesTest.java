@@ -90,4 +90,13 @@ class InboxesTest {
         shard.tick(500);
         assertEquals(first, next(true));
     }
+
+    @Test
+    void anAttemptThatArrivesAfterTheEndOfItsMessageLeavesNoRow() {
+        shard.upgrade();
+        String id = finish(enqueue(0, 0));
+        long rows = shard.rows();
+        shard.attempt(Inboxes.PART.name() + "/" + id);
+        assertEquals(rows, shard.rows());
+    }
 }

@@ -65,6 +65,12 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     @Override
+    public boolean hasEnded(String work) {
+        Execution run = tables.run(Long.parseLong(work));
+        return run == null || run.state().closed();
+    }
+
+    @Override
     public TicketTable tickets() {
         return tables.tickets;
     }

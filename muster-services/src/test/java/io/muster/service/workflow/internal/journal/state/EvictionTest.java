@@ -275,4 +275,15 @@ class EvictionTest {
         shard.apply(new JournalCommand.Cancel(key), now);
         assertEmptyAfter(DAY + 1000);
     }
+
+    @Test
+    void anAttemptThatArrivesAfterTheEndOfItsRunLeavesNoRow() {
+        open();
+        RunKey key = new RunKey("a", "k");
+        start(key, DAY, 7);
+        long serial = tables.executions.require(key).serial();
+        end(key, WorkflowState.COMPLETED);
+        shard.attempt("workflow/" + serial);
+        assertEmptyAfter(DAY + 1000);
+    }
 }
