@@ -148,12 +148,7 @@ public final class MusterLifecycle {
         running = new Running(
                 node,
                 new CallRouter(
-                        this,
-                        node,
-                        plain,
-                        machines,
-                        deployment.config().calls(),
-                        new ThreadBoundReads(container)::contains));
+                        this, node, plain, machines, deployment.config().calls(), new ThreadBoundReads()::contains));
         phase = ClusterStatus.Phase.RUNNING;
         // Only the first listener gets the events since the start, and the services listen too.
         ClassLoader application = Thread.currentThread().getContextClassLoader();

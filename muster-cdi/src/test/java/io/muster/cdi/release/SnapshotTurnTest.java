@@ -30,8 +30,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,8 +44,8 @@ class SnapshotTurnTest {
     private static final int LARGE = 60_000;
     private static final BlockingQueue<Saving> SAVING = new LinkedBlockingQueue<>();
     private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "default");
+    private static final Supplier<String> TENANT_SUPPLIER = TENANT::get;
     private static volatile boolean holds;
-    private static volatile @Nullable Thread caller;
 
     @TempDir
     Path directory;
@@ -115,10 +116,10 @@ class SnapshotTurnTest {
             return node;
         }
 
-        /** Stands for a read that uses a request-scoped bean. */
+        /** Stands for a read that fails anywhere but on the node of its caller. */
         @Read
         public String callersNode() {
-            if (!Thread.currentThread().equals(caller)) {
+            if (!node.equals("n1")) {
                 throw new ContextNotActiveException();
             }
             return node;
@@ -141,6 +142,11 @@ class SnapshotTurnTest {
         @Read
         public String injectedTenant() {
             return tenants.get();
+        }
+
+        @Read
+        public String suppliedTenant() {
+            return TENANT_SUPPLIER.get();
         }
 
         @Read
@@ -317,8 +323,7 @@ class SnapshotTurnTest {
         }
     }
 
-    @Test
-    void aReadOfAThreadLocalRunsOnItsOwnNode() throws Exception {
+    private void duringTheTurnOfNode1(Consumer<Accounts> calls) throws Exception {
         try (BeanCluster cluster = new BeanCluster(directory, 2)) {
             try {
                 cluster.properties.clear();
@@ -327,11 +332,7 @@ class SnapshotTurnTest {
                 CompletableFuture<Void> asked = CompletableFuture.runAsync(
                         () -> cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT));
                 Saving saving = nextSnapshot();
-                TENANT.set("acme");
-                Accounts accounts = cluster.on(1, Accounts.class);
-                assertEquals("n2", accounts.servingNode());
-                assertEquals("acme", accounts.tenant());
-                assertEquals("acme", accounts.injectedTenant());
+                calls.accept(cluster.on(1, Accounts.class));
                 saving.end.complete(true);
                 asked.get(1, TimeUnit.MINUTES);
             } finally {
@@ -342,26 +343,23 @@ class SnapshotTurnTest {
     }
 
     @Test
+    void aReadOfAThreadLocalRunsOnItsOwnNode() throws Exception {
+        duringTheTurnOfNode1(accounts -> {
+            TENANT.set("acme");
+            assertEquals("n2", accounts.servingNode());
+            assertEquals("acme", accounts.tenant());
+            assertEquals("acme", accounts.injectedTenant());
+            assertEquals("acme", accounts.suppliedTenant());
+        });
+    }
+
+    @Test
     void aReadThatFailsElsewhereRunsOnItsOwnNode() throws Exception {
-        try (BeanCluster cluster = new BeanCluster(directory, 2)) {
-            try {
-                cluster.properties.clear();
-                start(cluster, 20);
-                deposit(cluster, 1, 1);
-                CompletableFuture<Void> asked = CompletableFuture.runAsync(
-                        () -> cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT));
-                Saving saving = nextSnapshot();
-                caller = Thread.currentThread();
-                assertEquals("n1", cluster.on(1, Accounts.class).callersNode());
-                assertEquals("n1", cluster.on(1, Accounts.class).wrappedNode());
-                IllegalArgumentException thrown =
-                        assertThrows(IllegalArgumentException.class, cluster.on(1, Accounts.class)::missing);
-                assertTrue(thrown.getCause() instanceof ArithmeticException, "the exception has lost its cause");
-                saving.end.complete(true);
-                asked.get(1, TimeUnit.MINUTES);
-            } finally {
-                endSnapshots();
-            }
-        }
+        duringTheTurnOfNode1(accounts -> {
+            assertEquals("n1", accounts.callersNode());
+            assertEquals("n1", accounts.wrappedNode());
+            IllegalArgumentException thrown = assertThrows(IllegalArgumentException.class, accounts::missing);
+            assertTrue(thrown.getCause() instanceof ArithmeticException, "the exception has lost its cause");
+        });
     }
 }

@@ -51,8 +51,8 @@ public final class CallRouter {
     private final ReplicaInstances instances;
     private final Map<String, BeanStateMachine> machines;
     private final MusterConfig.Calls defaults;
-    /** Tells whether a read of a bean class depends on the caller's thread. */
-    private final BiPredicate<Class<?>, Method> threadBound;
+    /** Tells whether a read of a bean may depend on the caller's thread. */
+    private final BiPredicate<ReplicatedBean<?>, Method> threadBound;
 
     public CallRouter(
             Object identity,
@@ -60,7 +60,7 @@ public final class CallRouter {
             ReplicaInstances instances,
             Map<String, BeanStateMachine> machines,
             MusterConfig.Calls defaults,
-            BiPredicate<Class<?>, Method> threadBound) {
+            BiPredicate<ReplicatedBean<?>, Method> threadBound) {
         this.identity = identity;
         this.node = node;
         this.instances = instances;
@@ -332,7 +332,7 @@ public final class CallRouter {
 
         @Override
         public boolean usesCallersThread() {
-            return threadBound.test(bean.javaClass(), code);
+            return threadBound.test(bean, code);
         }
 
         @Override

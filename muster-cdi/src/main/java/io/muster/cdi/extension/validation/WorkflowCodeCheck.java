@@ -49,7 +49,7 @@ public final class WorkflowCodeCheck {
     private void check(InjectedBeans injected, Problems problems) {
         for (Method run : workflow.getMethods()) {
             if (run.getName().equals("run") && run.getParameterCount() == 2 && !run.isBridge() && !reviewed(run)) {
-                new WorkflowWalk(injected, this::inspect, this::follow).from(workflow, run);
+                new WorkflowWalk(injected::of, this::inspect, this::follow).from(workflow, run);
             }
         }
         findings.forEach(text -> problems.error(1675, workflow.getSimpleName() + ".run", text));

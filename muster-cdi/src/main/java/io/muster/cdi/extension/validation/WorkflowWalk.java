@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * elsewhere is therefore not visited.
  */
 final class WorkflowWalk {
+    static final int GETSTATIC = 178;
+    static final int GETFIELD = 180;
     private static final int METHODS_MAX = 5_000;
-    private static final int GETFIELD = 180;
 
     private final CodeWalk files = new CodeWalk();
-    private final InjectedBeans injected;
+    private final BiFunction<Class<?>, Field, List<Class<?>>> injected;
     private final Inspector inspector;
     private final Guide guide;
     private final Set<Class<?>> beans = new LinkedHashSet<>();
@@ -60,7 +62,8 @@ final class WorkflowWalk {
         boolean follow(Call call, Class<?> receiver, Executable target);
     }
 
-    WorkflowWalk(InjectedBeans injected, Inspector inspector, Guide guide) {
+    /** @param injected returns the classes of the beans that a field of a bean can hold */
+    WorkflowWalk(BiFunction<Class<?>, Field, List<Class<?>>> injected, Inspector inspector, Guide guide) {
         this.injected = injected;
         this.inspector = inspector;
         this.guide = guide;
@@ -82,7 +85,8 @@ final class WorkflowWalk {
         return complete && open.isEmpty();
     }
 
-    private void enter(Executable method) {
+    /** Adds a method to those that the walk visits. */
+    void enter(Executable method) {
         if ((method.getModifiers() & (Modifier.ABSTRACT | Modifier.NATIVE)) == 0
                 && !CodeWalk.isForeign(method.getDeclaringClass().getName())
                 && seen.add(method)) {
@@ -95,7 +99,7 @@ final class WorkflowWalk {
         String signature = signature(method);
         ClassFile file = files.file(type);
         MethodBody body = file.body(signature);
-        List<Field> read = fieldsRead(type, body);
+        List<Field> read = fieldsRead(type, body, GETFIELD);
         for (Field field : read) {
             if (fields.add(field)) {
                 List.copyOf(beans).forEach(bean -> inject(bean, field));
@@ -132,13 +136,18 @@ final class WorkflowWalk {
         }
     }
 
-    private static List<Field> fieldsRead(Class<?> type, MethodBody body) {
+    /** Returns the fields that a method reads with {@link #GETFIELD} or {@link #GETSTATIC}. */
+    static List<Field> fieldsRead(Class<?> type, MethodBody body, int opcode) {
         List<Field> read = new ArrayList<>();
         for (MethodBody.Instruction instruction : body.instructions()) {
             ClassFile.Use use = instruction.use();
-            if (instruction.opcode() == GETFIELD && use != null) {
-                superclasses(load(use.owner(), type))
-                        .flatMap(at -> Stream.of(at.getDeclaredFields()))
+            if (instruction.opcode() == opcode && use != null) {
+                Class<?> owner = load(use.owner(), type);
+                // Only getFields has the constants that a class inherits from interfaces.
+                Stream.concat(
+                                superclasses(owner).map(Class::getDeclaredFields),
+                                Stream.ofNullable(owner).map(Class::getFields))
+                        .flatMap(Stream::of)
                         .filter(field -> field.getName().equals(use.name()))
                         .findFirst()
                         .ifPresent(read::add);
@@ -162,7 +171,7 @@ final class WorkflowWalk {
 
     private void inject(Class<?> bean, Field field) {
         if (field.getDeclaringClass().isAssignableFrom(bean) && !field.getType().isPrimitive()) {
-            for (Class<?> found : injected.of(bean, field)) {
+            for (Class<?> found : injected.apply(bean, field)) {
                 holdingBeans.add(field);
                 addBean(found);
             }
@@ -188,7 +197,8 @@ final class WorkflowWalk {
         }
     }
 
-    private void addReceiver(Class<?> type) {
+    /** Adds a class to the possible receivers of virtual calls. */
+    void addReceiver(Class<?> type) {
         if (receivers.add(type)) {
             virtualCalls.forEach(call -> dispatch(call, type));
         }
@@ -228,7 +238,7 @@ final class WorkflowWalk {
         }
     }
 
-    private static Stream<Class<?>> superclasses(@Nullable Class<?> type) {
+    static Stream<Class<?>> superclasses(@Nullable Class<?> type) {
         return type == null ? Stream.empty() : Stream.concat(Stream.of(type), superclasses(type.getSuperclass()));
     }
 

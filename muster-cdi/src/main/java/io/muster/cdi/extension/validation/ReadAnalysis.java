@@ -1,0 +1,210 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.MusterNode;
+import io.muster.ObjectGraph;
+import io.muster.StoredAsJson;
+import io.muster.codec.TypeVariables;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether one read uses only its arguments, the state and constants.
+ *
+ * <p>The analysis accepts what it knows, because any other code can read a thread-local value. A read may call the
+ * listed classes of the JDK. These call back only objects that the read passes to them. So the read may get objects
+ * only from its arguments, from the state and from {@code new}, and the analysis must know the class of each.
+ */
+final class ReadAnalysis {
+    /** The JDK's classes whose instances run no code of the application, or none that affects a result. */
+    private static final Pattern VALUES = Pattern.compile("java\\.(lang\\.(String|Boolean|Byte|Character|Short|Integer"
+            + "|Long|Float|Double|System\\$Logger)|math\\.\\w+|time\\.(?!Clock|InstantSource)(\\w+|format\\.\\w+)"
+            + "|util\\.(UUID|Currency|Locale|regex\\.Pattern|logging\\.(Logger|Level))|nio\\.charset\\.\\w+)");
+
+    /** The JDK's classes that compute a result from their arguments and contents. */
+    private static final Pattern UTILITIES = Pattern.compile("java\\.(lang\\.(Object|Record|Enum|Math|StrictMath|Number"
+            + "|StringBuilder|CharSequence|Comparable|Iterable)|util\\.(?!ServiceLoader|Timer|\\w*ResourceBundle)"
+            + "((function|stream|regex|concurrent\\.atomic)\\.)?[\\w$]+"
+            + "|util\\.concurrent\\.(Concurrent\\w+|CopyOnWrite\\w+|CompletableFuture|CompletionStage))");
+
+    private static final Set<String> METHODS = Set.of(
+            "java.lang.System.arraycopy",
+            "java.lang.System.currentTimeMillis",
+            "java.lang.System.nanoTime",
+            "java.lang.Class.getName",
+            "java.lang.Class.getSimpleName",
+            "java.lang.Class.isInstance",
+            "java.lang.Class.cast");
+
+    private final Class<?> bean;
+    private final Collection<String> state;
+    private final WorkflowWalk walk;
+    private final Set<Class<?>> data = new HashSet<>();
+    private boolean unknown;
+
+    /** @param state the ids of the bean's state fields */
+    ReadAnalysis(Class<?> bean, Collection<String> state) {
+        this.bean = bean;
+        this.state = state;
+        this.walk = new WorkflowWalk((owner, field) -> List.of(), this::inspect, this::follow);
+    }
+
+    /** Analyzes a read. An instance serves one call. */
+    boolean isSelfContained(Method read) {
+        try {
+            addCallbacks(bean);
+            return Stream.of(read.getGenericParameterTypes()).allMatch(this::isBeanData)
+                    && walk.from(bean, read)
+                    && !unknown;
+        } catch (LinkageError | TypeNotPresentException optionalDependency) {
+            return false;
+        }
+    }
+
+    private void inspect(Executable method, MethodBody body, List<WorkflowWalk.Call> calls) {
+        Class<?> type = method.getDeclaringClass();
+        for (WorkflowWalk.Call call : calls) {
+            Class<?> owner = call.owner();
+            if (isForeign(owner)) {
+                unknown |= !isKnown(owner, call.use().name());
+            } else if (call.use().name().equals("<init>") && !isMusters(owner)) {
+                addCallbacks(owner);
+            }
+        }
+        unknown |= !WorkflowWalk.fieldsRead(type, body, WorkflowWalk.GETSTATIC).stream()
+                .allMatch(this::isConstant);
+        unknown |= !WorkflowWalk.fieldsRead(type, body, WorkflowWalk.GETFIELD).stream()
+                .allMatch(this::isKnown);
+    }
+
+    private boolean follow(WorkflowWalk.Call call, Class<?> receiver, Executable target) {
+        Class<?> type = target.getDeclaringClass();
+        unknown |= isForeign(type) ? !isKnown(type, target.getName()) : Modifier.isNative(target.getModifiers());
+        return !unknown && !isMusters(type);
+    }
+
+    private static boolean isKnown(Class<?> foreign, String method) {
+        return isValue(foreign)
+                || foreign.isArray()
+                || Throwable.class.isAssignableFrom(foreign)
+                || UTILITIES.matcher(foreign.getName()).matches()
+                || METHODS.contains(foreign.getName() + "." + method);
+    }
+
+    private boolean isKnown(Field field) {
+        if (isValue(field.getType())) {
+            return true;
+        }
+        if (!field.getDeclaringClass().isAssignableFrom(bean)) {
+            // The object is data, whose stored fields are checked, or the read has created it.
+            return !Modifier.isTransient(field.getModifiers());
+        }
+        return state.contains(field.getDeclaringClass().getSimpleName() + "." + field.getName())
+                && hasDeclaredClasses(field)
+                && isBeanData(field.getGenericType());
+    }
+
+    private boolean isConstant(Field field) {
+        Class<?> type = field.getType().isArray() ? field.getType().componentType() : field.getType();
+        return isValue(type) || (type.isEnum() && isData(type));
+    }
+
+    private boolean isBeanData(Type type) {
+        return isData(new TypeVariables(bean).resolve(type));
+    }
+
+    /** Returns whether the classes of all objects behind a type are known, and adds them to the walk. */
+    private boolean isData(Type type) {
+        return switch (type) {
+            case Class<?> plain when plain.isArray() -> isData(plain.componentType());
+            case Class<?> plain -> plain.getTypeParameters().length == 0 && addData(plain);
+            case ParameterizedType generic ->
+                addData(TypeVariables.erasure(generic))
+                        && Stream.of(generic.getActualTypeArguments()).allMatch(this::isData);
+            case GenericArrayType array -> isData(array.getGenericComponentType());
+            case WildcardType wildcard -> isData(wildcard.getUpperBounds()[0]);
+            // The type argument was checked where the class is used.
+            case TypeVariable<?> variable -> data.contains(variable.getGenericDeclaration());
+            default -> false;
+        };
+    }
+
+    private boolean addData(Class<?> type) {
+        if (isValue(type) || !data.add(type)) {
+            return true;
+        }
+        if (isForeign(type) || isMusters(type)) {
+            return Collection.class.isAssignableFrom(type)
+                    || Map.class.isAssignableFrom(type)
+                    || (type != Object.class && !Modifier.isAbstract(type.getModifiers()) && isKnown(type, ""));
+        }
+        if (!hasDeclaredClasses(type) || (Modifier.isAbstract(type.getModifiers()) && !type.isSealed())) {
+            return false;
+        }
+        addCallbacks(type);
+        List<Class<?>> own =
+                WorkflowWalk.superclasses(type).takeWhile(at -> !isForeign(at)).toList();
+        TypeVariables variables = new TypeVariables(type);
+        // A constant of an enum is not decoded, so its fields can hold any implementation of their types.
+        return own.stream()
+                        .flatMap(at -> Stream.of(at.getDeclaredFields()))
+                        .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                        .allMatch(field -> Enum.class.isAssignableFrom(type)
+                                ? isConstant(field)
+                                : hasDeclaredClasses(field) && isData(variables.resolve(field.getGenericType())))
+                && (!type.isSealed() || Stream.of(type.getPermittedSubclasses()).allMatch(this::addData));
+    }
+
+    /** Visits the methods of a class that the JDK can call, such as {@code toString} and {@code compareTo}. */
+    private void addCallbacks(Class<?> type) {
+        walk.addReceiver(type);
+        for (Method method : type.getMethods()) {
+            if (!isMusters(method.getDeclaringClass()) && overridesForeign(type, method)) {
+                walk.enter(method);
+            }
+        }
+    }
+
+    private static boolean overridesForeign(Class<?> type, Method method) {
+        return isForeign(type)
+                ? Stream.of(type.getMethods())
+                        .anyMatch(other -> other.getName().equals(method.getName())
+                                && other.getParameterCount() == method.getParameterCount())
+                : Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                        .anyMatch(parent -> overridesForeign(parent, method));
+    }
+
+    /** A serializer may restore a subclass of the declared class. */
+    private static boolean hasDeclaredClasses(AnnotatedElement stored) {
+        return !stored.isAnnotationPresent(ObjectGraph.class) && !stored.isAnnotationPresent(StoredAsJson.class);
+    }
+
+    private static boolean isValue(Class<?> type) {
+        return type.isPrimitive()
+                || (type.isEnum() && isForeign(type))
+                || VALUES.matcher(type.getName()).matches();
+    }
+
+    private static boolean isForeign(Class<?> type) {
+        return type.isArray() || CodeWalk.isForeign(type.getName());
+    }
+
+    /** Muster's own API gives the same result on every replica. */
+    private static boolean isMusters(Class<?> type) {
+        return type.getPackageName().equals(MusterNode.class.getPackageName());
+    }
+}
