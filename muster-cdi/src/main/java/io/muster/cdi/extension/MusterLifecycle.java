@@ -17,7 +17,7 @@ import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.LocalValueCheck;
-import io.muster.cdi.extension.validation.ThreadBoundReads;
+import io.muster.cdi.extension.validation.ReadAnalysis;
 import io.muster.cdi.service.ServiceDeployment;
 import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
@@ -148,7 +148,7 @@ public final class MusterLifecycle {
         running = new Running(
                 node,
                 new CallRouter(
-                        this, node, plain, machines, deployment.config().calls(), new ThreadBoundReads()::contains));
+                        this, node, plain, machines, deployment.config().calls(), ReadAnalysis.threadBoundReads()));
         phase = ClusterStatus.Phase.RUNNING;
         // Only the first listener gets the events since the start, and the services listen too.
         ClassLoader application = Thread.currentThread().getContextClassLoader();

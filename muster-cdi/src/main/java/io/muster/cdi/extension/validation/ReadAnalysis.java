@@ -3,6 +3,8 @@ package io.muster.cdi.extension.validation;
 import io.muster.MusterNode;
 import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.StateField;
 import io.muster.codec.TypeVariables;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
@@ -19,6 +21,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -29,7 +33,7 @@ import java.util.stream.Stream;
  * listed classes of the JDK. These call back only objects that the read passes to them. So the read may get objects
  * only from its arguments, from the state and from {@code new}, and the analysis must know the class of each.
  */
-final class ReadAnalysis {
+public final class ReadAnalysis {
     /** The JDK's classes whose instances run no code of the application, or none that affects a result. */
     private static final Pattern VALUES = Pattern.compile("java\\.(lang\\.(String|Boolean|Byte|Character|Short|Integer"
             + "|Long|Float|Double|System\\$Logger)|math\\.\\w+|time\\.(?!Clock|InstantSource)(\\w+|format\\.\\w+)"
@@ -61,6 +65,20 @@ final class ReadAnalysis {
         this.bean = bean;
         this.state = state;
         this.walk = new WorkflowWalk((owner, field) -> List.of(), this::inspect, this::follow);
+    }
+
+    /**
+     * Returns a thread-safe test for reads that may depend on the caller's thread. It analyzes each read once, when it is
+     * first asked.
+     */
+    public static BiPredicate<ReplicatedBean<?>, Method> threadBoundReads() {
+        record Read(Class<?> bean, Method method) {}
+        Map<Read, Boolean> known = new ConcurrentHashMap<>();
+        return (bean, method) -> known.computeIfAbsent(new Read(bean.javaClass(), method), read -> {
+            List<String> state =
+                    bean.state().fields().stream().map(StateField::id).toList();
+            return !new ReadAnalysis(read.bean, state).isSelfContained(method);
+        });
     }
 
     /** Analyzes a read. An instance serves one call. */
