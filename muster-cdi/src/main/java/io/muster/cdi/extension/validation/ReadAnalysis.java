@@ -68,8 +68,8 @@ public final class ReadAnalysis {
     }
 
     /**
-     * Returns a thread-safe test for reads that may depend on the caller's thread. It analyzes each read once, when it is
-     * first asked.
+     * Returns a thread-safe test for reads that may depend on the caller's thread. It analyzes each read once, when it
+     * is first asked.
      */
     public static BiPredicate<ReplicatedBean<?>, Method> threadBoundReads() {
         record Read(Class<?> bean, Method method) {}
