@@ -17,6 +17,9 @@
   <!-- Every layer reads its configuration through typed keys. -->
   <allow pkg="io.muster.config"/>
   <allow class="io.muster.spi.ConfigKey"/>
+  <!-- JSON text and back-off have one implementation each, which uses only the JDK. -->
+  <allow pkg="io.muster.json"/>
+  <allow class="io.muster.duty.ExponentialBackoff"/>
   <!-- The API may use only its service interfaces. -->
   <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true" local-only="true"/>
 
@@ -69,6 +72,9 @@
   </subpackage>
 
   <!-- The libraries of the node are independent of each other, except as listed. -->
+  <subpackage name="json">
+    <disallow pkg="io.muster"/>
+  </subpackage>
   <subpackage name="duty">
     <disallow pkg="io.muster"/>
   </subpackage>
@@ -111,7 +117,6 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="auth">
-    <allow class="io.muster.codec.JsonText"/>
     <allow pkg="io.muster.spi"/>
     <allow pkg="io.muster.(duty|raft|wire)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>

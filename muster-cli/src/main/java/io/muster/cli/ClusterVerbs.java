@@ -2,7 +2,7 @@ package io.muster.cli;
 
 import io.muster.Administration;
 import io.muster.Backup;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.internal.problems.Problem;

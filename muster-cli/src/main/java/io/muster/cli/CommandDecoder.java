@@ -1,7 +1,7 @@
 package io.muster.cli;
 
 import io.muster.apply.Envelope;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.muster.cli;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.workflow.WorkflowDetails;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.muster.cli;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
 import io.muster.Outcome;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.management.ManagementException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

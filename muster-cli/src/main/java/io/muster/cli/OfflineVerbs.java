@@ -2,7 +2,7 @@ package io.muster.cli;
 
 import io.muster.Backup;
 import io.muster.DataDirectory;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.spi.Storage;
 import java.io.IOException;
 import java.io.InputStream;

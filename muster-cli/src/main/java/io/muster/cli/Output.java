@@ -1,6 +1,6 @@
 package io.muster.cli;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

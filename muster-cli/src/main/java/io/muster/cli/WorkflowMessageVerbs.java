@@ -1,6 +1,6 @@
 package io.muster.cli;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.management.WorkflowOperations;
 import java.io.IOException;
 import java.nio.file.Files;

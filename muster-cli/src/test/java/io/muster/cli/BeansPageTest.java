@@ -3,7 +3,7 @@ package io.muster.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.muster.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.testing.proxy.FreePort;
 import java.io.File;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.muster.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.util.HexFormat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

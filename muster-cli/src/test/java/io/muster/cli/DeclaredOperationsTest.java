@@ -3,7 +3,7 @@ package io.muster.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.json.Json;
 import io.muster.service.Services;
 import io.muster.service.entity.StoredMessage;
-import io.muster.service.internal.json.Json;
 import io.muster.service.lock.Held;
 import io.muster.service.management.ManagementClient;
 import io.muster.service.management.ManagementEvent;

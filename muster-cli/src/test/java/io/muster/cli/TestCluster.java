@@ -3,7 +3,7 @@ package io.muster.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.StateMachine;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;

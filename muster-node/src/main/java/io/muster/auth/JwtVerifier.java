@@ -1,6 +1,6 @@
 package io.muster.auth;
 
-import io.muster.codec.JsonText;
+import io.muster.json.JsonText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.json.JsonText;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.json.JsonText;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import io.muster.LargeMap;
+import io.muster.json.JsonText;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;

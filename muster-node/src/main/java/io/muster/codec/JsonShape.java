@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.json.JsonText;
 import io.muster.spi.JsonBinding;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.json.JsonText;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.Collection;

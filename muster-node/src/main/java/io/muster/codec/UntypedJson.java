@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.json.JsonText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;

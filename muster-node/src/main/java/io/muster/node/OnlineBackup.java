@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.GroupException;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
 import io.muster.node.groups.GroupCatalog;
@@ -128,7 +129,8 @@ final class OnlineBackup {
             do {
                 call.pause(reason);
             } while (resume - call.now() > 0);
-            pause = Duration.ofNanos(Math.min(2 * pause.toNanos(), WritePauses.LONGEST.toNanos()));
+            pause = ExponentialBackoff.doubling(FIRST_PAUSE, WritePauses.LONGEST)
+                    .next(pause);
         }
     }
 

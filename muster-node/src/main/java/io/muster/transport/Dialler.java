@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.duty.ExponentialBackoff;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -176,8 +177,9 @@ final class Dialler {
         LinkTiming timing = table.config.timing();
         long max = timing.backoffMax().toNanos();
         long min = timing.backoffMin().toNanos();
-        int doublings = Math.min(dial.failed() - 1, 20);
-        long pause = Math.min(max, min << doublings);
+        long pause = ExponentialBackoff.doubling(timing.backoffMin(), timing.backoffMax())
+                .after(Math.min(dial.failed(), 21))
+                .toNanos();
         if (reason == DisconnectReason.UNREACHABLE) {
             pause = Math.min(pause, Math.max(min, max / UNREACHABLE_BACKOFF_DIVISOR));
         } else if (reason.isPersistent()) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.LargeMap;
 import io.muster.Sensitive;
+import io.muster.json.JsonText;
 import io.muster.spi.ValueCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

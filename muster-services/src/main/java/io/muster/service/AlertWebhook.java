@@ -4,11 +4,12 @@ import io.muster.ClusterEvent;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.duty.ExponentialBackoff;
+import io.muster.json.Json;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventFilter;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
-import io.muster.service.internal.json.Json;
 import io.muster.service.internal.problems.ProblemChanges;
 import io.muster.service.internal.problems.ProblemMonitor;
 import java.lang.System.Logger.Level;
@@ -153,7 +154,7 @@ final class AlertWebhook {
         HttpClient http = WebhookEndpoint.newClient();
         try {
             // The pause gathers the events that all groups have at the same moment.
-            while (!pause(1) || !queue.isEmpty()) {
+            while (!pause(unit) || !queue.isEmpty()) {
                 List<Alert> batch = new ArrayList<>();
                 if (queue.drainTo(batch, BATCH) == 0) {
                     continue;
@@ -174,7 +175,7 @@ final class AlertWebhook {
     }
 
     private boolean deliver(HttpClient http, String body) throws InterruptedException {
-        long units = 1;
+        ExponentialBackoff backoff = ExponentialBackoff.doubling(unit, unit.multipliedBy(PAUSE_UNITS_MAX));
         for (int attempt = 1; ; attempt++) {
             WebhookEndpoint.Failure failure = endpoint.post(http, body, unit.multipliedBy(TIMEOUT_UNITS));
             if (failure == null) {
@@ -190,8 +191,7 @@ final class AlertWebhook {
             if (last) {
                 return false;
             }
-            pause(units);
-            units = Math.min(2 * units, PAUSE_UNITS_MAX);
+            pause(backoff.after(attempt));
         }
     }
 
@@ -212,8 +212,8 @@ final class AlertWebhook {
     }
 
     /** Returns true, and early, if the node stops. */
-    private boolean pause(long units) throws InterruptedException {
-        return stopping.await(unit.toNanos() * units, TimeUnit.NANOSECONDS);
+    private boolean pause(Duration time) throws InterruptedException {
+        return stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private boolean isStopping() {

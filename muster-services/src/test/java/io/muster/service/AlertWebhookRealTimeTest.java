@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterNode;
 import io.muster.Preset;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;

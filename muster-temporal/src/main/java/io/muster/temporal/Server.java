@@ -6,7 +6,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
-import io.muster.service.internal.ExponentialBackoff;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;

@@ -7,7 +7,7 @@ import io.muster.MusterException;
 import io.muster.NotLeaderException;
 import io.muster.NotReadyException;
 import io.muster.StorageException;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.masking.Redaction;
 import io.muster.service.management.internal.HttpStatus;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.cdi.Cluster;
 import io.muster.inspect.ReplicaAccess;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.masking.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

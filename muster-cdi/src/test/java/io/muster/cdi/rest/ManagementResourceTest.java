@@ -72,7 +72,7 @@ class ManagementResourceTest {
             AUDIT.removeHandler(lines);
         }
         assertEquals(1, lines.all.size(), lines.all::toString);
-        return (Map<?, ?>) io.muster.service.internal.json.Json.parse(lines.all.getFirst());
+        return (Map<?, ?>) io.muster.json.Json.parse(lines.all.getFirst());
     }
 
     private static List<String> callerAndStatus(Map<?, ?> entry) {

@@ -3,6 +3,7 @@ package io.muster.node.call;
 import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.apply.Envelope;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepeatedWrites {
 
-    private static final long FIRST_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final ExponentialBackoff REFUSAL =
+            ExponentialBackoff.doubling(Duration.ofSeconds(10), Duration.ofSeconds(640));
     private static final long MEMORY_NANOS = Duration.ofMinutes(20).toNanos();
-    private static final int DOUBLINGS_MAX = 6;
     private static final int KEPT = 1024;
     private static final int FAILURES_OF_SIMILAR = 3;
     private static final long DELAY_MILLIS = 2_000;
@@ -72,7 +73,7 @@ public final class RepeatedWrites {
             before = new Failures(0, 0, bytes, now, now, reason);
         }
         boolean refused = before.count + 1 >= refusedFrom;
-        long until = refused ? now + (FIRST_NANOS << Math.min(before.refusals, DOUBLINGS_MAX)) : before.until;
+        long until = refused ? now + REFUSAL.after(before.refusals + 1).toNanos() : before.until;
         int refusals = before.refusals + (refused ? 1 : 0);
         known.put(
                 key, new Failures(before.count + 1, refusals, Math.min(bytes, before.leastBytes), now, until, reason));

@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.duty.ExponentialBackoff;
 import io.muster.raft.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,15 +19,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateRepair {
     private static final int ATTEMPTS_MAX = 6;
-    private static final long TIMEOUT_NANOS = Duration.ofSeconds(3).toNanos();
-    private static final long TIMEOUT_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+    private static final ExponentialBackoff TIMEOUT =
+            ExponentialBackoff.doubling(Duration.ofSeconds(3), Duration.ofMinutes(1));
 
     private final DivergenceContext context;
     private final ComparedState state;
     private final List<Long> donors;
     private final List<Entry> retained = new ArrayList<>();
     private long retainedBytes;
-    private long timeoutNanos = TIMEOUT_NANOS / 2;
+    private Duration timeout = TIMEOUT.first().dividedBy(2);
     private int attempts;
     private boolean oversized;
     private long transfer;
@@ -45,7 +46,7 @@ final class StateRepair {
     void start() {
         attempts++;
         // A donor encodes its state before it answers, which takes long for a large one.
-        timeoutNanos = Math.min(2 * timeoutNanos, TIMEOUT_NANOS_MAX);
+        timeout = TIMEOUT.next(timeout);
         transfer = context.now();
         least = state.lastIndex();
         retained.clear();
@@ -106,7 +107,7 @@ final class StateRepair {
         if (bytes != null && !bytes.hasRemaining()) {
             return;
         }
-        if (context.now() - askedAt > timeoutNanos) {
+        if (context.now() - askedAt > timeout.toNanos()) {
             start();
         } else if (bytes == null && !oversized) {
             // The donor may not have reached the index when it was asked first.

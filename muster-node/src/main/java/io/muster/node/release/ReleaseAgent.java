@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.duty.ExponentialBackoff;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
@@ -31,7 +32,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final long RESEND_NANOS = Duration.ofMillis(250).toNanos();
     private static final long PATIENCE_MILLIS_MIN = 4_000;
-    private static final long BACKOFF_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final ExponentialBackoff BACKOFF =
+            ExponentialBackoff.doubling(Duration.ofSeconds(2), Duration.ofSeconds(64));
 
     private record Proposed(ReleaseEntry entry, long leader, long at) {}
 
@@ -223,7 +225,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private void seal(ReleaseView view, long loadNanos) {
         long aborts = view.ledger().aborts();
-        if (aborts == 0 || group.now() - changedAt >= BACKOFF_NANOS << Math.min(aborts, 6)) {
+        if (aborts == 0 || group.now() - changedAt >= BACKOFF.after(aborts).toNanos()) {
             // A switch that ran out of time gets more of it.
             long patience = (PATIENCE_MILLIS_MIN + 4 * loadNanos / 1_000_000) << Math.min(aborts, 4);
             propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience));

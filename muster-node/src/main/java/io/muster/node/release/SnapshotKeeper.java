@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.duty.ExponentialBackoff;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ReleaseView;
 import io.muster.raft.SnapshotMark;
@@ -20,8 +21,8 @@ final class SnapshotKeeper {
     /** Lets the callers that waited for a switch finish before a snapshot holds up the applier. */
     private static final long AFTER_SWITCH_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final long RETRY_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+    private static final ExponentialBackoff RETRY =
+            ExponentialBackoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final long TRIAL_RETRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final ReleasedGroup group;
@@ -130,7 +131,7 @@ final class SnapshotKeeper {
         } else {
             return;
         }
-        nextAt = group.now() + Math.min(RETRY_NANOS_MAX, RETRY_NANOS << Math.min(attempts++, 6));
+        nextAt = group.now() + RETRY.after(++attempts).toNanos();
     }
 
     private void fetch(CompletableFuture<byte[]> answer) {

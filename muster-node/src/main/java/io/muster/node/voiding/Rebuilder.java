@@ -1,6 +1,7 @@
 package io.muster.node.voiding;
 
 import io.muster.apply.WriteFailedException;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.StateRebuild;
 import io.muster.raft.Entry;
@@ -16,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class Rebuilder {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final int DOUBLINGS_MAX = 5;
+    private static final ExponentialBackoff RETRY =
+            ExponentialBackoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(32));
 
     /** The number of replayed entries from which a snapshot pays, because a failed write tends to be repeated. */
     private static final long SAVES_FROM = 1000;
@@ -53,7 +54,7 @@ final class Rebuilder {
             problem = running.exceptionNow() instanceof WriteFailedException failure
                     ? failure.detail() + " at index " + failure.index()
                     : running.exceptionNow().getClass().getName();
-            retryAt = group.now() + (RETRY_NANOS << Math.min(failures++, DOUBLINGS_MAX));
+            retryAt = group.now() + RETRY.after(++failures).toNanos();
             rebuild = null;
         } else if (running.isDone() && running.resultNow()) {
             rebuild = null;

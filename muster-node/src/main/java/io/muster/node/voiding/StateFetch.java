@@ -1,5 +1,6 @@
 package io.muster.node.voiding;
 
+import io.muster.duty.ExponentialBackoff;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.raft.EntryId;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class StateFetch {
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
-    private static final long RETRY_NANOS = Duration.ofMillis(250).toNanos();
-    private static final int DOUBLINGS_MAX = 7;
+    private static final ExponentialBackoff RETRY =
+            ExponentialBackoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(32));
 
     private final GuardedGroup group;
     private @Nullable CompletableFuture<byte[]> asked;
@@ -43,7 +44,7 @@ final class StateFetch {
                 return;
             }
             asked = null;
-            nextAt = group.now() + (RETRY_NANOS << Math.min(attempts++, DOUBLINGS_MAX));
+            nextAt = group.now() + RETRY.after(++attempts).toNanos();
             if (mark != null && mark.last().index() >= least) {
                 group.node()
                         .loop()

@@ -10,6 +10,7 @@ import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
 import io.muster.duty.ConfinedTo;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.VoidedWriteException;
 import io.muster.node.call.WriteCall;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class WriteRouter {
-    private static final long PAUSE_NANOS = Duration.ofMillis(10).toNanos();
-    private static final long PAUSE_NANOS_MAX = Duration.ofMillis(80).toNanos();
+    private static final ExponentialBackoff PAUSE =
+            ExponentialBackoff.doubling(Duration.ofMillis(10), Duration.ofMillis(80));
 
     private final int group;
     private final NodePorts node;
@@ -179,7 +180,7 @@ public final class WriteRouter {
         } else {
             call.refusal =
                     new NoQuorumException("no connection to the leader " + node.nameOf(leader), election, call.id);
-            hold(call, now + PAUSE_NANOS);
+            hold(call, now + PAUSE.first().toNanos());
         }
     }
 
@@ -258,8 +259,7 @@ public final class WriteRouter {
                 || (refusal instanceof OverloadedException && failsFast(call))) {
             fail(call, failures.finalFailure(call), now);
         } else {
-            long pause = Math.min(PAUSE_NANOS_MAX, PAUSE_NANOS << Math.min(3, call.refusals++));
-            hold(call, now + pause);
+            hold(call, now + PAUSE.after(++call.refusals).toNanos());
         }
     }
 

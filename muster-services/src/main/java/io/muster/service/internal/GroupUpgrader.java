@@ -3,10 +3,8 @@ package io.muster.service.internal;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Member;
-import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +19,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param <C> the sealed type of the commands
  */
 final class GroupUpgrader<C> {
-    /** A rolling restart takes a while, and needs no warning. */
-    private static final Duration WARN_AFTER = Duration.ofMinutes(10);
 
     private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(500);
 
@@ -31,19 +27,17 @@ final class GroupUpgrader<C> {
     private final C upgrade;
     private final MemberLevels levels;
     private final Driver driver;
-    private final long warnAt;
     private final AtomicInteger reported = new AtomicInteger(1);
     private volatile long askAgainAt;
     private volatile boolean tried;
-    private volatile boolean warned;
 
     GroupUpgrader(ServiceGroup<C, ?> group, ServiceState<C, ?> state, C upgrade) {
         this.group = group;
         this.state = state;
         this.upgrade = upgrade;
-        this.levels = new MemberLevels(group.node(), state.kind(), state.newestLevel());
+        this.levels =
+                new MemberLevels(group.node(), state.kind(), state.newestLevel(), "MUSTER-0810 the " + state.kind());
         this.driver = new Driver(group.host(), group.group().name() + "-upgrade");
-        this.warnAt = Waits.deadline(group.host(), WARN_AFTER);
         this.askAgainAt = group.host().nanoTime();
     }
 
@@ -57,7 +51,8 @@ final class GroupUpgrader<C> {
                 // Asking now lets the first command of a higher level pass later, while a member of another release is
                 // down.
                 if (state.appliedLevel() >= state.newestLevel()
-                        || levels.unconfirmed(members(), state.newestLevel()).isEmpty()) {
+                        || levels.unconfirmed(members(), state.newestLevel(), MemberLevels.WAIT)
+                                .isEmpty()) {
                     driver.stop();
                 }
             } else if (group.leadingTerm() > 0) {
@@ -148,28 +143,9 @@ final class GroupUpgrader<C> {
     private void attempt(WriteOptions options) {
         ClusterStatus status = group.node().glance(group.group().name());
         // A release that numbers its recoveries has chosen the members, so an absent one is not waited for.
-        if (Recoveries.numberOf(status.term()) == 0 && !allConfirm(status)) {
-            return;
+        if (Recoveries.numberOf(status.term()) > 0
+                || levels.allConfirm(status.members(), state.levelOf(upgrade), MemberLevels.WAIT)) {
+            MemberLevels.raise(status.group(), () -> group.callAtAnyLevel(upgrade, options));
         }
-        try {
-            group.callAtAnyLevel(upgrade, options);
-        } catch (NotReadyException e) {
-            // The leader has met a member of an older release. The group's other work must continue.
-            Driver.LOG.log(Level.DEBUG, () -> status.group() + " keeps its level: " + e.getMessage());
-        }
-    }
-
-    private boolean allConfirm(ClusterStatus status) {
-        Optional<String> unconfirmed = levels.unconfirmed(status.members(), state.levelOf(upgrade));
-        if (unconfirmed.isPresent()
-                && !warned
-                && !Waits.left(group.host(), warnAt).isPositive()) {
-            warned = true;
-            Driver.LOG.log(
-                    Level.WARNING,
-                    "MUSTER-0810 the " + state.kind() + " behave as in the previous release, because member '"
-                            + unconfirmed.get() + "' is absent or has not been upgraded: upgrade it, or remove it");
-        }
-        return !status.members().isEmpty() && unconfirmed.isEmpty();
     }
 }

@@ -2,7 +2,9 @@ package io.muster.service.internal;
 
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.NotReadyException;
 import io.muster.inspect.PeerRecord;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -11,10 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Asks the members whether they apply this build's level of a service's commands. This class is thread-safe.
+ * Decides whether a service may raise the level of its commands, by asking the members which level they apply. Service
+ * groups and shards both use it. This class is thread-safe.
  *
  * <p>The leader's own check of a command trusts a member that it has not met. That suits a command that the application
  * sends. A service raises its level by itself, so it needs an answer from every member. For the first use of a feature,
@@ -26,9 +30,15 @@ public final class MemberLevels {
 
     private static final Duration ASK_EVERY = Duration.ofMillis(200);
 
+    /** A rolling restart takes a while, and needs no warning. */
+    private static final Duration WARN_AFTER = Duration.ofMinutes(10);
+
     private final MusterNode node;
     private final String topic;
     private final byte level;
+    private final String warning;
+    private final long warnAt;
+    private final AtomicBoolean warned = new AtomicBoolean();
     private Map<String, CompletableFuture<byte[]>> answers = Map.of();
     private final Map<String, Heard> heard = new ConcurrentHashMap<>();
 
@@ -37,27 +47,47 @@ public final class MemberLevels {
     /** The last level that a member has answered, and the start of it that was running then. */
     private record Heard(int level, PeerRecord start) {}
 
-    /** Starts to answer the other members. */
-    public MemberLevels(MusterNode node, String service, int level) {
+    /**
+     * Starts to answer the other members.
+     *
+     * @param warning the code and the subject of the warning that a member delays an upgrade
+     */
+    public MemberLevels(MusterNode node, String service, int level, String warning) {
         this.node = node;
         this.topic = "muster.level." + service;
         this.level = (byte) level;
+        this.warning = warning;
+        this.warnAt = Waits.deadline(node.host(), WARN_AFTER);
         this.nextRound = node.host().nanoTime();
         node.requests().serve(topic, body -> CompletableFuture.completedFuture(new byte[] {this.level}));
     }
 
-    /** Returns a member that has not confirmed the level, after a short wait for the answers. */
-    public Optional<String> unconfirmed(List<Member> members) {
-        return unconfirmed(members, level);
+    /** Returns whether all members have confirmed a level, and warns once if one has not for a long time. */
+    public boolean allConfirm(List<Member> members, int needed, Duration wait) {
+        Optional<String> unconfirmed = unconfirmed(members, needed, wait);
+        if (unconfirmed.isPresent()
+                && !Waits.left(node.host(), warnAt).isPositive()
+                && warned.compareAndSet(false, true)) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    warning + " behave as in the previous release, because member '" + unconfirmed.get()
+                            + "' is absent or has not been upgraded: upgrade it, or remove it");
+        }
+        return !members.isEmpty() && unconfirmed.isEmpty();
     }
 
-    /** Returns a member that has not confirmed a level, which may be below that of this build. */
-    public Optional<String> unconfirmed(List<Member> members, int needed) {
-        return unconfirmed(members, needed, WAIT);
+    /** Writes the command that raises the level of a group. The group keeps its level if the leader refuses it. */
+    public static void raise(String group, Runnable write) {
+        try {
+            write.run();
+        } catch (NotReadyException e) {
+            // The leader has met a member of an older release. The group's other work must continue.
+            Driver.LOG.log(Level.DEBUG, () -> group + " keeps its level: " + e.getMessage());
+        }
     }
 
     /** Returns a member that has not confirmed a level within a given wait. A later call takes later answers. */
-    public Optional<String> unconfirmed(List<Member> members, int needed, Duration wait) {
+    Optional<String> unconfirmed(List<Member> members, int needed, Duration wait) {
 
         Map<String, CompletableFuture<byte[]>> round = ask(others(members), needed);
         await(node, round.values(), wait);

@@ -1,7 +1,7 @@
 package io.muster.service.management;
 
 import io.muster.Outcome;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,9 +2,9 @@ package io.muster.service.management;
 
 import io.muster.ClusterStatus;
 import io.muster.Outcome;
+import io.muster.json.Json;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.management.internal.ManagementApi;

@@ -1,7 +1,7 @@
 package io.muster.service.management;
 
 import io.muster.Administration;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.topic.ChannelStatus;
 import java.util.LinkedHashMap;

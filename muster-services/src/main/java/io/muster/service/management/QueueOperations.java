@@ -1,6 +1,6 @@
 package io.muster.service.management;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.muster.service.management;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.job.StoredScheduleStatus;

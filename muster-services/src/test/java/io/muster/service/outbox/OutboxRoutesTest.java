@@ -3,7 +3,7 @@ package io.muster.service.outbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.management.internal.ApiRequest;
 import io.muster.service.management.internal.ApiResponse;
 import io.muster.service.management.internal.ManagementApi;

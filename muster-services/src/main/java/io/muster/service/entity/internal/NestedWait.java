@@ -3,6 +3,7 @@ package io.muster.service.entity.internal;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.NestedRequest.Standing;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.Driver;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class NestedWait {
     private static final String WITHDRAWN = "MUSTER-0863";
     private static final String BEGUN = "MUSTER-0864";
-    private static final Duration FIRST_SEARCH = Duration.ofMillis(100);
+    private static final ExponentialBackoff SEARCH = ExponentialBackoff.doubling(Duration.ofMillis(100), Driver.IDLE);
     private static final int CAUSES_MAX = 20;
 
     private final PartClient<?, ?, ?> shards;
@@ -60,7 +61,7 @@ final class NestedWait {
      */
     <T> Optional<T> await(Duration limit, Outcome<T> outcome) throws InterruptedException, CycleException {
         deadline = Waits.deadline(host, limit);
-        Duration pause = Waits.min(FIRST_SEARCH, limit.dividedBy(2));
+        Duration pause = Waits.min(SEARCH.first(), limit.dividedBy(2));
         boolean timedOut = false;
         turn.beginWait(own);
         try {
@@ -71,7 +72,7 @@ final class NestedWait {
                     return result;
                 }
                 search();
-                pause = Waits.min(Waits.max(pause.multipliedBy(2), FIRST_SEARCH), Driver.IDLE);
+                pause = SEARCH.next(pause);
             }
         } finally {
             turn.endWait(own, timedOut);

@@ -1,7 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.Outcome;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

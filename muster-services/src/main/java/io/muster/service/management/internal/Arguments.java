@@ -1,8 +1,8 @@
 package io.muster.service.management.internal;
 
 import io.muster.MusterConfig;
+import io.muster.json.Json;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.json.Json;
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.workflow.StartOptions;
 import java.io.IOException;

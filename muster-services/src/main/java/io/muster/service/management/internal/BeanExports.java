@@ -5,7 +5,7 @@ import io.muster.ServiceException;
 import io.muster.codec.JsonExport;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.StateObject;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package io.muster.service.management.internal;
 
 import io.muster.Host;
+import io.muster.json.Json;
 import io.muster.service.internal.EventFilter;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.json.Json;
 import io.muster.service.management.ManagementEvent;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -4,7 +4,7 @@ import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.MusterNode;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.NodeLoad;
 import java.nio.charset.StandardCharsets;

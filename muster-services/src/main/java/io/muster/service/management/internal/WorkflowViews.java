@@ -1,6 +1,6 @@
 package io.muster.service.management.internal;
 
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import io.muster.service.internal.masking.Redaction;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowDetails;

@@ -2,8 +2,8 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;

@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterException;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;
@@ -27,7 +28,9 @@ final class DurableConsumer<T> {
 
     private static final Duration BATCH_TIME = Duration.ofSeconds(1);
     private static final Duration RETRY_MIN = Duration.ofMillis(100);
-    private static final Duration RETRY_MAX = Duration.ofSeconds(30);
+    private static final ExponentialBackoff HANDLER_RETRY =
+            ExponentialBackoff.doubling(RETRY_MIN, Duration.ofSeconds(30));
+    private static final ExponentialBackoff OTHER_RETRY = ExponentialBackoff.doubling(RETRY_MIN, Driver.IDLE);
 
     private final DurableView<T> topic;
     private final String name;
@@ -91,7 +94,7 @@ final class DurableConsumer<T> {
                 } catch (Exception e) {
                     log(e);
                     Waits.done(group.host(), lost, retry);
-                    retry = Waits.min(retry.multipliedBy(2), e instanceof HandlerFailure ? RETRY_MAX : Driver.IDLE);
+                    retry = (e instanceof HandlerFailure ? HANDLER_RETRY : OTHER_RETRY).next(retry);
                 }
             }
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Bytes;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.ProducerOptions;
@@ -30,8 +31,8 @@ final class ProducerLink {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final long IDLE_NANOS = TransientHub.PERIOD.toNanos();
-    private static final long BACKOFF_MIN_NANOS = 1_000_000;
-    private static final long BACKOFF_MAX_NANOS = 50_000_000;
+    private static final ExponentialBackoff BACKOFF =
+            ExponentialBackoff.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
 
     private final MusterNode node;
     private final String peer;
@@ -44,7 +45,7 @@ final class ProducerLink {
     private boolean unannounced = true;
     private long sentAt;
     private long heardAt;
-    private long backoff = BACKOFF_MIN_NANOS;
+    private Duration backoff = BACKOFF.first();
 
     ProducerLink(MusterNode node, String peer, ProducerOptions options, Consumer<Undelivered<Bytes>> undelivered) {
         this.node = node;
@@ -140,11 +141,11 @@ final class ProducerLink {
         boolean urgent = unannounced || (!failed && channels.values().stream().anyMatch(OutgoingChannel::canSend));
         // A subscriber does not report that its buffer has space again, so the producer asks.
         boolean blocked = channels.values().stream().anyMatch(OutgoingChannel::hasPending);
-        long wait = urgent ? 0 : sentAt + (blocked ? backoff : IDLE_NANOS) - now;
+        long wait = urgent ? 0 : sentAt + (blocked ? backoff.toNanos() : IDLE_NANOS) - now;
         if (wait > 0) {
             return wait;
         }
-        backoff = urgent ? BACKOFF_MIN_NANOS : Math.min(2 * backoff, BACKOFF_MAX_NANOS);
+        backoff = urgent ? BACKOFF.first() : BACKOFF.next(backoff);
         unannounced = false;
         sentAt = now;
         response = node.requests()

@@ -2,9 +2,9 @@ package io.muster.service.workflow.internal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.PendingStarts;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;

@@ -1,8 +1,8 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.codec.UntypedJson;
+import io.muster.json.Json;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.json.Json;
 import io.muster.service.job.Jobs;
 import io.muster.service.workflow.WorkflowDetails;
 import java.io.PrintWriter;

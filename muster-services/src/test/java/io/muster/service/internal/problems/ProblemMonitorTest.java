@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterNode;
+import io.muster.json.Json;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.json.Json;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import java.nio.charset.StandardCharsets;

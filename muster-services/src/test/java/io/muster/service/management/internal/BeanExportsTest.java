@@ -8,7 +8,7 @@ import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.StateObject;
-import io.muster.service.internal.json.Json;
+import io.muster.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;

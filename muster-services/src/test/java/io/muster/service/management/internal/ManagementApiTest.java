@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Member;
+import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
-import io.muster.service.internal.json.Json;
 import io.muster.service.management.Setting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.DeploymentRejectedException;
+import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
-import io.muster.service.internal.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

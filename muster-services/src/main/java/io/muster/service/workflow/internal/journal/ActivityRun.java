@@ -2,9 +2,9 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.CommandRejectedException;
 import io.muster.Host;
+import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
-import io.muster.service.internal.ExponentialBackoff;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.sql.SqlOperation;

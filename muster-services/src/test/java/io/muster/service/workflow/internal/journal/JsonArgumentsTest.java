@@ -3,7 +3,7 @@ package io.muster.service.workflow.internal.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.StoredAsJson;
-import io.muster.codec.JsonText;
+import io.muster.json.JsonText;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;

@@ -1,6 +1,7 @@
-package io.muster.codec;
+package io.muster.json;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -11,11 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Converts between JSON text and trees of maps, lists, strings, booleans, numbers and null. Parsed numbers are exact:
- * an {@code Integer} or a {@code Long} if they fit, and a {@code BigDecimal} otherwise.
- */
+/** Converts between JSON text and trees of maps, lists, strings, booleans, numbers and null. */
 public final class JsonText {
+    private static final int DEPTH_MAX = 64;
+
     /**
      * The maximum length and decimal exponent of a JSON number. They are limited because arithmetic on huge numbers
      * takes more than linear time.
@@ -24,32 +24,62 @@ public final class JsonText {
 
     private static final Pattern LITERAL = Pattern.compile("true|false|null|-?\\d++(\\.\\d++)?([eE][-+]?\\d++)?");
 
+    /** What a parser makes of numbers, and whether an object may repeat a name. */
+    enum Rules {
+        /** See {@link JsonText#parse}. */
+        EXACT(false),
+        /** See {@link JsonText#parseKeepingDoubles}. */
+        KEEPING_DOUBLES(false),
+        /** See {@link Json#parse}. */
+        LONGS_AND_DOUBLES(true),
+        /** See {@link Json#parseExactly}. */
+        LONGS_AND_DIGITS(true);
+
+        private final boolean lastMemberWins;
+
+        Rules(boolean lastMemberWins) {
+            this.lastMemberWins = lastMemberWins;
+        }
+    }
+
+    /** A number that is written as it was read, because neither a long nor a double keeps all digits. */
+    record Digits(String text) {
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
     private final String text;
     private final Supplier<Map<String, @Nullable Object>> maps;
+    private final Rules rules;
     private int at;
-    private boolean keepsDoubles;
 
-    private JsonText(String text, Supplier<Map<String, @Nullable Object>> maps) {
+    private JsonText(String text, Supplier<Map<String, @Nullable Object>> maps, Rules rules) {
         this.text = text;
         this.maps = maps;
+        this.rules = rules;
     }
 
     /**
-     * Parses a JSON document into a tree, calling {@code maps} to create the map for each JSON object. Throws {@link
-     * IllegalArgumentException} if the text is invalid.
+     * Parses a JSON document into a tree, calling {@code maps} to create the map for each JSON object. Numbers are
+     * exact: an {@code Integer} or a {@code Long} if they fit, and a {@code BigDecimal} otherwise. Throws {@link
+     * IllegalArgumentException} if the text is invalid or an object repeats a name.
      */
     public static @Nullable Object parse(String text, Supplier<Map<String, @Nullable Object>> maps) {
-        return new JsonText(text, maps).document();
+        return new JsonText(text, maps, Rules.EXACT).document();
     }
 
     /**
      * Like {@link #parse}, but a number is a {@code Double} if only that class writes it back as a floating-point
      * number of the same sign: {@code -0.0}, and a whole number such as {@code 1.2345678E7}.
      */
-    static @Nullable Object parseKeepingDoubles(String text) {
-        JsonText parser = new JsonText(text, LinkedHashMap::new);
-        parser.keepsDoubles = true;
-        return parser.document();
+    public static @Nullable Object parseKeepingDoubles(String text) {
+        return read(text, Rules.KEEPING_DOUBLES);
+    }
+
+    static @Nullable Object read(String text, Rules rules) {
+        return new JsonText(text, LinkedHashMap::new, rules).document();
     }
 
     private @Nullable Object document() {
@@ -65,7 +95,7 @@ public final class JsonText {
      * Parses a decimal number. Throws {@link NumberFormatException} if the text is invalid, or if its length or the
      * magnitude of its scale exceeds {@code DIGITS_MAX}.
      */
-    static BigDecimal decimal(String text) {
+    public static BigDecimal decimal(String text) {
         BigDecimal number = text.length() > DIGITS_MAX ? null : new BigDecimal(text);
         if (number == null || number.scale() > DIGITS_MAX || number.scale() < -DIGITS_MAX) {
             throw new NumberFormatException("more than " + DIGITS_MAX + " digits");
@@ -77,21 +107,26 @@ public final class JsonText {
      * Formats a tree of maps, lists, strings, booleans and numbers as compact JSON. NaN, infinities and objects of any
      * other class are written as strings.
      */
-    static String write(@Nullable Object tree) {
+    public static String write(@Nullable Object tree) {
+        return write(tree, false);
+    }
+
+    /** With {@code forDisplay}, also escapes line separators, and surrogates, which may be unpaired. */
+    static String write(@Nullable Object tree, boolean forDisplay) {
         StringBuilder out = new StringBuilder();
-        write(out, tree);
+        write(out, tree, forDisplay);
         return out.toString();
     }
 
-    private static void write(StringBuilder out, @Nullable Object tree) {
+    private static void write(StringBuilder out, @Nullable Object tree, boolean forDisplay) {
         switch (tree) {
             case null -> out.append("null");
             case Map<?, ?> map -> {
                 String separator = "";
                 out.append('{');
                 for (Map.Entry<?, ?> entry : map.entrySet()) {
-                    quote(out.append(separator), String.valueOf(entry.getKey()));
-                    write(out.append(':'), entry.getValue());
+                    quote(out.append(separator), String.valueOf(entry.getKey()), forDisplay);
+                    write(out.append(':'), entry.getValue(), forDisplay);
                     separator = ",";
                 }
                 out.append('}');
@@ -100,27 +135,29 @@ public final class JsonText {
                 String separator = "";
                 out.append('[');
                 for (Object element : list) {
-                    write(out.append(separator), element);
+                    write(out.append(separator), element, forDisplay);
                     separator = ",";
                 }
                 out.append(']');
             }
-            case Double number when !Double.isFinite(number) -> quote(out, number.toString());
-            case Float number when !Float.isFinite(number) -> quote(out, number.toString());
+            case Double number when !Double.isFinite(number) -> quote(out, number.toString(), forDisplay);
+            case Float number when !Float.isFinite(number) -> quote(out, number.toString(), forDisplay);
             case Number number -> out.append(number);
+            case Digits digits -> out.append(digits);
             case Boolean flag -> out.append(flag);
-            default -> quote(out, tree.toString());
+            default -> quote(out, tree.toString(), forDisplay);
         }
     }
 
-    private static void quote(StringBuilder out, String value) {
+    private static void quote(StringBuilder out, String value, boolean forDisplay) {
         out.append('"');
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             int known = "\"\\\n\r\t".indexOf(c);
             if (known >= 0) {
                 out.append('\\').append("\"\\nrt".charAt(known));
-            } else if (Character.isISOControl(c)) {
+            } else if (Character.isISOControl(c)
+                    || (forDisplay && (Character.isSurrogate(c) || c == 0x2028 || c == 0x2029))) {
                 out.append('\\').append('u').append(HexFormat.of().toHexDigits(c));
             } else {
                 out.append(c);
@@ -130,8 +167,8 @@ public final class JsonText {
     }
 
     private @Nullable Object value(int depth) {
-        if (depth > Packer.DEPTH_MAX) {
-            throw expected("at most " + Packer.DEPTH_MAX + " levels");
+        if (depth > DEPTH_MAX) {
+            throw expected("at most " + DEPTH_MAX + " levels");
         } else if (accept('"')) {
             return string();
         } else if (accept('{')) {
@@ -139,7 +176,7 @@ public final class JsonText {
             items('}', () -> {
                 demand('"');
                 String name = string();
-                if (map.containsKey(name)) {
+                if (!rules.lastMemberWins && map.containsKey(name)) {
                     throw expected("each member once");
                 }
                 demand(':');
@@ -160,18 +197,29 @@ public final class JsonText {
             case "null" -> null;
             case "true" -> true;
             case "false" -> false;
-            default -> number(literal.group());
+            default -> number(literal.group(), literal.start(1) < 0 && literal.start(2) < 0);
         };
     }
 
-    private Object number(String word) {
+    private Object number(String word, boolean whole) {
+        return switch (rules) {
+            case EXACT, KEEPING_DOUBLES -> exactNumber(word);
+            case LONGS_AND_DOUBLES -> whole ? (Object) Long.valueOf(word) : (Object) Double.valueOf(word);
+            case LONGS_AND_DIGITS ->
+                whole && word.length() <= 20 && new BigInteger(word).bitLength() < Long.SIZE
+                        ? Long.valueOf(word)
+                        : new Digits(word);
+        };
+    }
+
+    private Object exactNumber(String word) {
         BigDecimal number;
         try {
             number = decimal(word);
         } catch (NumberFormatException e) {
             throw expected("a number of at most " + DIGITS_MAX + " digits");
         }
-        if (keepsDoubles
+        if (rules == Rules.KEEPING_DOUBLES
                 && (word.equals("-0.0")
                         || (number.scale() == 0
                                 && word.contains("E")

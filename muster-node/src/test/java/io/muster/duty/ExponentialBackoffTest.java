@@ -1,4 +1,4 @@
-package io.muster.service.internal;
+package io.muster.duty;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -27,5 +27,13 @@ class ExponentialBackoffTest {
         assertEquals(
                 Duration.ZERO,
                 ExponentialBackoff.doubling(Duration.ZERO, millennium).after(Integer.MAX_VALUE));
+    }
+
+    @Test
+    void theNextDelayStaysBetweenTheFirstAndTheMaximum() {
+        var backoff = ExponentialBackoff.doubling(Duration.ofSeconds(3), Duration.ofSeconds(10));
+        assertEquals(Duration.ofSeconds(3), backoff.next(Duration.ZERO));
+        assertEquals(Duration.ofSeconds(6), backoff.next(Duration.ofSeconds(3)));
+        assertEquals(Duration.ofSeconds(10), backoff.next(Duration.ofSeconds(6)));
     }
 }

@@ -1,4 +1,4 @@
-package io.muster.service.internal.json;
+package io.muster.json;
 
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -9,7 +9,6 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,36 +23,25 @@ import org.jspecify.annotations.Nullable;
 public final class Json {
     private Json() {}
 
-    /** A number that is written as it was read, because neither a long nor a double keeps all digits. */
-    record Digits(String text) {
-        @Override
-        public String toString() {
-            return text;
-        }
-    }
-
     /** Returns a value as one line of JSON. An empty {@link Optional} is null, and an unknown type is its text. */
     public static String write(@Nullable Object value) {
-        return switch (tree(value)) {
-            case null -> "null";
-            case Digits digits -> digits.text();
-            case Boolean bool -> bool.toString();
-            case Number number when Double.isFinite(number.doubleValue()) -> number.toString();
-            case Map<?, ?> map ->
-                map.entrySet().stream()
-                        .map(field -> quote(String.valueOf(field.getKey())) + ":" + write(field.getValue()))
-                        .collect(Collectors.joining(",", "{", "}"));
-            case Collection<?> list -> list.stream().map(Json::write).collect(Collectors.joining(",", "[", "]"));
-            case Object other -> quote(other.toString());
-        };
+        return JsonText.write(tree(value), true);
     }
 
     private static @Nullable Object tree(@Nullable Object value) {
         return switch (value) {
             case null -> null;
             case Optional<?> optional -> tree(optional.orElse(null));
-            case Digits digits -> digits;
-            case Record record -> fields(record);
+            case JsonText.Digits digits -> digits;
+            case Record record -> tree(fields(record));
+            case Number number when !Double.isFinite(number.doubleValue()) -> number.toString();
+            case Map<?, ?> map -> {
+                Map<@Nullable Object, @Nullable Object> members = new LinkedHashMap<>();
+                map.forEach((name, member) -> members.put(name, tree(member)));
+                yield members;
+            }
+            case Collection<?> list ->
+                list.stream().<@Nullable Object>map(Json::tree).toList();
             default -> value;
         };
     }
@@ -72,32 +59,17 @@ public final class Json {
         return fields;
     }
 
-    /** Also escapes what a terminal or a log would interpret, and surrogates, which may be unpaired. */
-    private static String quote(String text) {
-        StringBuilder out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c == '\n' || c == '\r' || c == '\t') {
-                out.append(c == '\n' ? "\\n" : c == '\r' ? "\\r" : "\\t");
-            } else if (Character.isISOControl(c) || Character.isSurrogate(c) || c == 0x2028 || c == 0x2029) {
-                out.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                out.append(c);
-            }
-        }
-        return out.append('"').toString();
-    }
-
-    /** Parses text into maps, lists and scalars, or throws {@link IllegalArgumentException}. */
+    /**
+     * Parses text into maps, lists and scalars, or throws {@link IllegalArgumentException}. Whole numbers become longs,
+     * and other numbers doubles. Of two members with one name, the last counts.
+     */
     public static @Nullable Object parse(String text) {
-        return new JsonParser(text, false).document();
+        return JsonText.read(text, JsonText.Rules.LONGS_AND_DOUBLES);
     }
 
     /** Like {@link #parse}, but a number that is no long keeps its digits, so that {@link #write} repeats it. */
     public static @Nullable Object parseExactly(String text) {
-        return new JsonParser(text, true).document();
+        return JsonText.read(text, JsonText.Rules.LONGS_AND_DIGITS);
     }
 
     /** Converts a parsed value to a record or scalar, or throws {@link IllegalArgumentException}. */

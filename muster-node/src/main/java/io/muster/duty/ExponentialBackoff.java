@@ -1,4 +1,4 @@
-package io.muster.service.internal;
+package io.muster.duty;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -13,9 +13,18 @@ public record ExponentialBackoff(Duration first, double factor, Duration max) {
     }
 
     /** Returns the delay after a number of consecutive failures, which is {@code first} after one. */
-    public Duration after(int failures) {
-        double growth = Math.pow(factor, Math.clamp(failures - 1L, 0, STEPS_MAX));
-        double nanos = TimeUnit.NANOSECONDS.convert(first) * growth;
+    public Duration after(long failures) {
+        return times(first, Math.pow(factor, Math.clamp(failures - 1, 0, STEPS_MAX)));
+    }
+
+    /** Returns the delay that follows another, which is at least {@code first}. */
+    public Duration next(Duration previous) {
+        Duration next = times(previous, factor);
+        return next.compareTo(first) < 0 ? first : next;
+    }
+
+    private Duration times(Duration delay, double growth) {
+        double nanos = TimeUnit.NANOSECONDS.convert(delay) * growth;
         return nanos >= TimeUnit.NANOSECONDS.convert(max) ? max : Duration.ofNanos((long) nanos);
     }
 }
