@@ -108,8 +108,12 @@
     <allow pkg="io.muster.(spi|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
+  <subpackage name="bytecode"/>
+  <subpackage name="status">
+    <allow pkg="io.muster" exact-match="true"/>
+  </subpackage>
   <subpackage name="apply">
-    <allow pkg="io.muster.(raft|spi|codec|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|codec|bytecode|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="tls">
@@ -224,7 +228,8 @@
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|bytecode|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow pkg="io.muster.service"/>
@@ -250,7 +255,8 @@
     <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|bytecode|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow pkg="io.muster.cdi"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="extension">

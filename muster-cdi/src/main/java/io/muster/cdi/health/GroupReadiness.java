@@ -3,7 +3,7 @@ package io.muster.cdi.health;
 import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
-import io.muster.service.internal.masking.Redaction;
+import io.muster.status.Redaction;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;

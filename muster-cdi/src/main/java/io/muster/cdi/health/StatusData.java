@@ -2,7 +2,7 @@ package io.muster.cdi.health;
 
 import io.muster.ClusterStatus;
 import io.muster.Member;
-import io.muster.service.internal.masking.Redaction;
+import io.muster.status.Redaction;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
 /** Adds the node status that all health checks report. */

@@ -6,7 +6,7 @@ import io.muster.Member;
 import io.muster.cdi.Cluster;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.json.Json;
-import io.muster.service.internal.masking.Redaction;
+import io.muster.status.Redaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;

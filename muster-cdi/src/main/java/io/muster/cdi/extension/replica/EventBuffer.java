@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
-import io.muster.service.topic.internal.ForwardingApplyContext;
+import io.muster.apply.ForwardingApplyContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

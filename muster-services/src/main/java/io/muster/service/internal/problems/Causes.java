@@ -1,7 +1,7 @@
 package io.muster.service.internal.problems;
 
 import io.muster.service.internal.Names;
-import io.muster.service.internal.masking.Redaction;
+import io.muster.status.Redaction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,7 +1,7 @@
 package io.muster.service.internal.problems;
 
 import io.muster.service.internal.Names;
-import io.muster.service.internal.masking.Redaction;
+import io.muster.status.Redaction;
 import java.util.Locale;
 
 /** The kinds of problems, the most urgent first. Each has a section in problems.md and a rule in alerts.yaml. */

@@ -15,6 +15,7 @@ import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.Setting;
+import io.muster.status.HttpStatus;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

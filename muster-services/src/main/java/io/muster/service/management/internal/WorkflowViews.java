@@ -1,11 +1,11 @@
 package io.muster.service.management.internal;
 
 import io.muster.json.Json;
-import io.muster.service.internal.masking.Redaction;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.status.Redaction;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

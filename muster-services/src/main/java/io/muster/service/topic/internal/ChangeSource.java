@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
+import io.muster.apply.ForwardingApplyContext;
 import io.muster.codec.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;

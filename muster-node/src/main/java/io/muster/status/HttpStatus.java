@@ -1,4 +1,4 @@
-package io.muster.service.management.internal;
+package io.muster.status;
 
 import io.muster.ApplicationFailedException;
 import io.muster.CommandRejectedException;

@@ -1,4 +1,4 @@
-package io.muster.service.internal.masking;
+package io.muster.status;
 
 import java.util.regex.Pattern;
 

@@ -1,4 +1,4 @@
-package io.muster.service.topic.internal;
+package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.CommandId;

@@ -1,4 +1,4 @@
-package io.muster.service.internal.problems;
+package io.muster.status;
 
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
