@@ -38,8 +38,8 @@ public sealed interface Call
      *
      * @param token copied from the request
      * @param outcome {@link #APPLIED}, {@link #REFUSED} or {@link #UNKNOWN}
-     * @param index the log index, or 0 if there is none
-     * @param payload the encoded result, or the reason for the failure
+     * @param index the log index of an applied write, or the number of the refusal code; 0 if there is none
+     * @param payload the encoded result, or the message of the failure
      */
     record Reply(int group, long token, int outcome, long index, Payload payload) implements Call {
         /** The outcome code of a forwarded write that was applied. The reply's payload is the write's result. */

@@ -8,19 +8,16 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
 import io.muster.NotReadyException;
-import io.muster.Outcome;
 import io.muster.OverloadedException;
-import io.muster.StorageException;
 import io.muster.raft.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Converts refusals of the Raft core to API exceptions, and to and from their text on the wire. */
+/** Converts refusals of the Raft core to API exceptions. */
 public final class RefusalMapper {
-    private static final Duration SOON = Duration.ofMillis(100);
+    static final Duration SOON = Duration.ofMillis(100);
 
     private RefusalMapper() {}
 
@@ -81,63 +78,5 @@ public final class RefusalMapper {
     public static CommandRejectedException noCommand(@Nullable CommandId id) {
         return new CommandRejectedException(
                 CommandRejectedException.Reason.NOT_ENCODABLE, "its bytes are no command of the group", id);
-    }
-
-    /**
-     * Returns the text that the leader sends back when it refuses a forwarded call: the exception's message, or its
-     * error code if it has no message.
-     */
-    public static String text(MusterException refusal) {
-        return refusal.getMessage() == null ? refusal.code() : refusal.getMessage();
-    }
-
-    /** Converts the text with which the leader refused a forwarded call back into an exception. */
-    public static MusterException parse(String text, @Nullable CommandId id, Duration election) {
-        return parse(text, "the leader says: ", id, election);
-    }
-
-    /**
-     * Returns a copy of the exception {@code refusal} that carries the command id {@code id}. The copy is used to fail
-     * another call for the same reason.
-     */
-    public static MusterException copyFor(
-            MusterException refusal, String how, @Nullable CommandId id, Duration election) {
-        String text = text(refusal);
-        int end = text.lastIndexOf(" [command ");
-        return parse(end < 0 ? text : text.substring(0, end), how, id, election);
-    }
-
-    private static MusterException parse(String text, String who, @Nullable CommandId id, Duration election) {
-        String message = who + text;
-        for (String code : List.of(VoidedWriteException.VOIDED, VoidedWriteException.REPEATED)) {
-            if (text.startsWith(code)) {
-                return new VoidedWriteException(
-                        code, text.substring(code.length()).strip(), id);
-            }
-        }
-        if (text.startsWith(OverloadedException.CODE)) {
-            return new OverloadedException(message, SOON, id);
-        }
-        if (text.startsWith(CommandRejectedException.CODE)) {
-            CommandRejectedException.Reason reason = text.contains(CommandRejectedException.Reason.NOT_ENCODABLE.name())
-                    ? CommandRejectedException.Reason.NOT_ENCODABLE
-                    : CommandRejectedException.Reason.TOO_LARGE;
-            return new CommandRejectedException(reason, message, id);
-        }
-        for (MembershipException.Reason reason : MembershipException.Reason.values()) {
-            String start = MembershipException.CODE + " " + reason + ": ";
-            if (text.startsWith(start)) {
-                return new MembershipException(reason, who + text.substring(start.length()));
-            }
-        }
-        for (StorageException.Reason reason : StorageException.Reason.values()) {
-            if (text.startsWith(reason.code())) {
-                return new StorageException(reason, Outcome.DEFINITE, message, id);
-            }
-        }
-        if (text.startsWith(NoQuorumException.CODE) || text.startsWith(NotLeaderException.CODE)) {
-            return new NoQuorumException(message, election, id);
-        }
-        return new NotReadyException(Phase.RUNNING, message, id);
     }
 }

@@ -4,6 +4,7 @@ import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.peer.NodePorts;
@@ -16,7 +17,6 @@ import io.muster.raft.Refusal;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import io.muster.wire.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -163,14 +163,9 @@ public final class MembershipCoordinator {
         AdminRequest adminRequest = AdminRequest.decode(bytes.toArray());
         Answer answer = refusal -> node.send(
                 call.peer(),
-                new Call.Reply(
-                        group,
-                        call.token(),
-                        refusal == null ? Call.Reply.APPLIED : Call.Reply.REFUSED,
-                        0,
-                        refusal == null
-                                ? Payload.EMPTY
-                                : Payload.wrap(RefusalMapper.text(refusal).getBytes(StandardCharsets.UTF_8))));
+                refusal == null
+                        ? new Call.Reply(group, call.token(), Call.Reply.APPLIED, 0, Payload.EMPTY)
+                        : RefusalCode.of(refusal).reply(group, call.token(), Call.Reply.REFUSED, refusal.getMessage()));
         if (adminRequest == null) {
             answer.accept(impossible("the leader does not understand the request; upgrade it"));
         } else if (leads) {
@@ -187,8 +182,8 @@ public final class MembershipCoordinator {
     public boolean reply(Call.Reply reply) {
         Answer answer = sent.remove(reply.token());
         if (answer != null) {
-            String text = new String(reply.payload().toArray(), StandardCharsets.UTF_8);
-            answer.accept(reply.outcome() == Call.Reply.APPLIED ? null : RefusalMapper.parse(text, null, election));
+
+            answer.accept(reply.outcome() == Call.Reply.APPLIED ? null : RefusalCode.exception(reply, null, election));
         }
         return reply.token() < 0;
     }

@@ -7,6 +7,7 @@ import io.muster.NotReadyException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RepeatedWrites;
 import io.muster.node.call.WriteGate;
 import io.muster.node.peer.NodePorts;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class CommandCompatibility {
-    private static final String WHY = "runs a version that does not know ";
+    private static final String WHY = RefusalCode.UNKNOWN_COMMAND_PHRASE;
 
     private final NodePorts node;
     private final CommandHandler handler;
@@ -175,14 +176,5 @@ public final class CommandCompatibility {
                 "the leader has not met member '" + member + "' and cannot tell whether it applies bulk writes: start"
                         + " that member for the group's first bulk write, or remove it",
                 id);
-    }
-
-    /**
-     * Returns whether a write was refused because a member runs a release that does not know the command. Such a write
-     * is not retried. Upgrading the member may take a long time, and later writes would be queued behind the retried
-     * write.
-     */
-    static boolean isVersionRefusal(MusterException refusal) {
-        return refusal instanceof NotReadyException && refusal.getMessage().contains(WHY);
     }
 }

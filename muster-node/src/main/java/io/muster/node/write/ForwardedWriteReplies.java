@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.membership.LeaderPlacement;
@@ -15,7 +16,6 @@ import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.wire.Call;
 import io.muster.wire.FrameLimits;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the writes that other nodes have forwarded to this leader. */
@@ -44,41 +44,33 @@ public final class ForwardedWriteReplies {
     public void applied(RemoteCall call, Applied result) {
         switch (result.kind()) {
             case RESULT, DUPLICATE, SESSION_OPENED ->
-                reply(call, Call.Reply.APPLIED, result.firstIndex(), Payload.wrap(result.result()));
-            case SESSION_UNKNOWN -> reply(call, Call.Reply.REFUSED, 0, text(NO_SESSION));
-            case KEY_CONFLICT -> reply(call, Call.Reply.REFUSED, 0, text(CONFLICT));
-            case REJECTED ->
-                reply(
+                send(
                         call,
-                        Call.Reply.REFUSED,
-                        0,
-                        text(RefusalMapper.text(RefusalMapper.rejected(result.result(), null))));
-            case PAUSED, UNSUPPORTED ->
-                reply(
-                        call,
-                        Call.Reply.REFUSED,
-                        0,
-                        text(RefusalMapper.text(CommandCompatibility.skipped(result, null))));
-            case STALE -> reply(call, Call.Reply.UNKNOWN, 0, text(NO_SESSION));
-            case NOTHING -> reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
+                        new Call.Reply(
+                                group,
+                                call.token(),
+                                Call.Reply.APPLIED,
+                                result.firstIndex(),
+                                Payload.wrap(result.result())));
+            case SESSION_UNKNOWN -> refuse(call, RefusalCode.SESSION_EXPIRED, NO_SESSION);
+            case KEY_CONFLICT -> refuse(call, RefusalCode.KEY_CONFLICT, CONFLICT);
+            case REJECTED -> refuse(call, RefusalMapper.rejected(result.result(), null));
+            case PAUSED, UNSUPPORTED -> refuse(call, CommandCompatibility.skipped(result, null));
+            case STALE -> send(call, resultLost(call, NO_SESSION));
+            case NOTHING -> lost(call);
         }
     }
 
-    private void reply(RemoteCall to, int outcome, long index, Payload payload) {
-        if (!to.awaitsAnswer()) {
-            return;
+    private void send(RemoteCall to, Call.Reply reply) {
+        if (to.awaitsAnswer()) {
+            boolean fits = reply.payload().size() <= node.config().limits().frameSize() - FrameLimits.OVERHEAD_BYTES;
+            // The caller retries after a dropped reply. An oversized result would never arrive, so report it.
+            node.send(to.peer(), fits ? reply : resultLost(to, TOO_LARGE));
         }
-        boolean fits = payload.size() <= node.config().limits().frameSize() - FrameLimits.OVERHEAD_BYTES;
-        // The caller retries after a dropped reply. An oversized result would never arrive, so it is reported instead.
-        node.send(
-                to.peer(),
-                fits
-                        ? new Call.Reply(group, to.token(), outcome, index, payload)
-                        : new Call.Reply(group, to.token(), Call.Reply.UNKNOWN, 0, text(TOO_LARGE)));
     }
 
-    private static Payload text(String text) {
-        return Payload.wrap(text.getBytes(StandardCharsets.UTF_8));
+    private Call.Reply resultLost(RemoteCall call, String message) {
+        return RefusalCode.SESSION_EXPIRED.reply(group, call.token(), Call.Reply.UNKNOWN, message);
     }
 
     /**
@@ -98,7 +90,7 @@ public final class ForwardedWriteReplies {
             refusal = versions.refusalOfClient(propose.payload());
         }
         if (refusal != null) {
-            reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(refusal)));
+            refuse(call, refusal);
         }
         return refusal != null;
     }
@@ -127,16 +119,24 @@ public final class ForwardedWriteReplies {
     public void refuse(RemoteCall call, Refusal refusal) {
         MusterException said = RefusalMapper.of(
                 refusal, null, node::nameOf, node.config().timing().electionTimeout());
-        reply(call, Call.Reply.REFUSED, 0, text(RefusalMapper.text(said)));
+        refuse(call, said);
+    }
+
+    private void refuse(RemoteCall call, MusterException refusal) {
+        refuse(call, RefusalCode.of(refusal), refusal.getMessage());
+    }
+
+    private void refuse(RemoteCall call, RefusalCode code, String message) {
+        send(call, code.reply(group, call.token(), Call.Reply.REFUSED, message));
     }
 
     /** Tells the node that forwarded a write that the write was rejected as malformed, for the reason {@code why}. */
     public void reject(RemoteCall call, String why) {
-        reply(call, Call.Reply.REFUSED, 0, text(CommandRejectedException.CODE + " " + why));
+        refuse(call, RefusalCode.TOO_LARGE, CommandRejectedException.CODE + " " + why);
     }
 
     /** Tells the node that forwarded a write that this node does not know whether the write will be applied. */
     public void lost(RemoteCall call) {
-        reply(call, Call.Reply.UNKNOWN, 0, Payload.EMPTY);
+        send(call, new Call.Reply(group, call.token(), Call.Reply.UNKNOWN, 0, Payload.EMPTY));
     }
 }

@@ -8,6 +8,7 @@ import io.muster.apply.ApplyLimits;
 import io.muster.apply.Envelope;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.env.KeyBudget;
 import io.muster.raft.Payload;
 import java.time.Duration;
@@ -26,7 +27,6 @@ public final class KeyAdmission {
     /** The weight at which a group is full. Apply evicts a little above it, which leaves room for pending writes. */
     public static final long WEIGHT_MAX = ApplyLimits.DEFAULT.keyBytes() - (2 << 20);
 
-    private static final String TABLE = "the table of idempotency keys";
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
     private static final int RECENT_MAX = 1024;
 
@@ -77,7 +77,7 @@ public final class KeyAdmission {
             return null;
         }
         return caughtUp.getAsBoolean()
-                ? new OverloadedException(TABLE + limit, RETRY_AFTER, id)
+                ? new OverloadedException(RefusalCode.KEYS_FULL_PHRASE + limit, RETRY_AFTER, id)
                 : new NoQuorumException("the new leader has not applied its log yet", RETRY_AFTER, id);
     }
 
@@ -96,10 +96,5 @@ public final class KeyAdmission {
                 ? " (muster.idempotency.max-bytes=" + budget.maxBytes()
                         + "; raise it or the heap, or shorten muster.idempotency.window)"
                 : null;
-    }
-
-    /** Returns whether a write was refused here. It is not repeated, because later writes would wait behind it. */
-    static boolean isRefusal(MusterException refusal) {
-        return refusal instanceof OverloadedException && refusal.getMessage().contains(TABLE);
     }
 }

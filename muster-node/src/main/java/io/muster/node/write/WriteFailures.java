@@ -7,7 +7,7 @@ import io.muster.NotLeaderException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.call.WriteCall;
 import io.muster.node.peer.NodePorts;
 import java.time.Duration;
@@ -49,18 +49,18 @@ final class WriteFailures {
     void explain(WriteCall call, @Nullable MusterException ahead) {
         if (call.refusal == null && ahead != null) {
             // The refusal of the first waiting call also blocks those behind it.
-            call.refusal = RefusalMapper.copyFor(ahead, "an earlier call waits: ", call.id, election);
+            call.refusal = RefusalCode.copyFor(ahead, "an earlier call waits: ", call.id, election);
         }
         boolean leaderless = call.refusal == null
                 || call.refusal instanceof NoQuorumException
                 || call.refusal instanceof NotLeaderException;
         if (leaderless && storageFailure != null && call.order <= storageFailureOrder) {
             // Full disks make the leadership rotate, so the missing leader is only a symptom.
-            call.refusal = RefusalMapper.copyFor(
+            call.refusal = RefusalCode.copyFor(
                     storageFailure, "no leader was reached in the end, and before that: ", call.id, election);
         } else if (leaderless && node.full(call.id, () -> Long.MAX_VALUE) instanceof StorageException own) {
             // Nodes that cannot store a vote elect no leader that could report the full disk.
-            call.refusal = RefusalMapper.copyFor(own, "no leader was reached, and on this node: ", call.id, election);
+            call.refusal = RefusalCode.copyFor(own, "no leader was reached, and on this node: ", call.id, election);
         }
     }
 

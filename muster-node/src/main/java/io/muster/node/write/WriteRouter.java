@@ -1,18 +1,16 @@
 package io.muster.node.write;
 
 import io.muster.CommandId;
-import io.muster.CommandRejectedException;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
-import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.ExponentialBackoff;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
-import io.muster.node.call.VoidedWriteException;
 import io.muster.node.call.WriteCall;
 import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.peer.NodePorts;
@@ -20,7 +18,6 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.wire.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -246,17 +243,17 @@ public final class WriteRouter {
     }
 
     private void refused(WriteCall call, MusterException refusal, long now) {
+        refused(call, RefusalCode.of(refusal), refusal, now);
+    }
+
+    private void refused(WriteCall call, RefusalCode code, MusterException refusal, long now) {
         call.underway = false;
         call.refusal = refusal;
         failures.onRefusal(refusal, orders);
         if (call.settled()) {
             return;
         }
-        if (CommandCompatibility.isVersionRefusal(refusal)
-                || KeyAdmission.isRefusal(refusal)
-                || refusal instanceof CommandRejectedException
-                || refusal instanceof VoidedWriteException
-                || (refusal instanceof OverloadedException && failsFast(call))) {
+        if (code.isFinal() || (code == RefusalCode.OVERLOADED && failsFast(call))) {
             fail(call, failures.finalFailure(call), now);
         } else {
             hold(call, now + PAUSE.after(++call.refusals).toNanos());
@@ -341,10 +338,10 @@ public final class WriteRouter {
                     call.succeed(reply.index(), reply.payload().toArray());
                 }
             }
-            case Call.Reply.REFUSED -> refusedByLeader(call, text(reply), now);
+            case Call.Reply.REFUSED -> refusedByLeader(call, reply, now);
             default -> {
-                if (text(reply).startsWith(SessionExpiredException.CODE)) {
-                    stale(call, "is unavailable; the leader says: " + text(reply), now);
+                if (RefusalCode.of(reply) == RefusalCode.SESSION_EXPIRED) {
+                    stale(call, "is unavailable; the leader says: " + RefusalCode.message(reply), now);
                 } else {
                     lost(call, now);
                 }
@@ -352,21 +349,15 @@ public final class WriteRouter {
         }
     }
 
-    private void refusedByLeader(WriteCall call, String text, long now) {
-        if (text.startsWith(SessionExpiredException.CODE)) {
-            sessionUnknown(call, now);
-        } else if (text.startsWith(IdempotencyConflictException.CODE)) {
-            conflict(call, now);
-        } else if (text.startsWith(VoidedWriteException.VOIDED)) {
+    private void refusedByLeader(WriteCall call, Call.Reply reply, long now) {
+        RefusalCode code = RefusalCode.of(reply);
+        switch (code) {
+            case SESSION_EXPIRED -> sessionUnknown(call, now);
+            case KEY_CONFLICT -> conflict(call, now);
             // This is the stored result of the command id, so it holds for earlier attempts too.
-            fail(call, RefusalMapper.parse(text, call.id, election), now);
-        } else {
-            refused(call, RefusalMapper.parse(text, call.id, election), now);
+            case VOIDED -> fail(call, RefusalCode.exception(reply, call.id, election), now);
+            default -> refused(call, code, RefusalCode.exception(reply, call.id, election), now);
         }
-    }
-
-    private static String text(Call.Reply reply) {
-        return new String(reply.payload().toArray(), StandardCharsets.UTF_8);
     }
 
     /** Fails the writes whose deadline has passed, and sends again those that are due for a retry. */

@@ -14,6 +14,7 @@ import io.muster.OverloadedException;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.config.RuntimeKeys;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.env.KeyBudget;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -65,7 +66,7 @@ class KeyBudgetTest {
         for (KeyAdmission full : both) {
             MusterException refusal = full.refusal(null, write("new", UNSET));
             assertInstanceOf(OverloadedException.class, refusal);
-            assertTrue(KeyAdmission.isRefusal(refusal));
+            assertEquals(RefusalCode.KEYS_FULL, RefusalCode.of(refusal));
             assertNull(full.refusal(null, write("k0", UNSET)));
             assertNull(full.refusal(null, write(null, UNSET)));
         }

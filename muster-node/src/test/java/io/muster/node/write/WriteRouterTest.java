@@ -20,6 +20,7 @@ import io.muster.apply.Envelope;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.NodeSessions;
+import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
 import io.muster.node.call.WriteCall;
 import io.muster.node.env.NodeEnvironment;
@@ -30,7 +31,6 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.wire.Call;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
@@ -110,8 +110,17 @@ class WriteRouterTest {
     }
 
     private static Call.Reply refusal(long token, MusterException why) {
-        byte[] text = RefusalMapper.text(why).getBytes(StandardCharsets.UTF_8);
-        return new Call.Reply(0, token, Call.Reply.REFUSED, 0, Payload.wrap(text));
+        return RefusalCode.of(why).reply(0, token, Call.Reply.REFUSED, why.getMessage());
+    }
+
+    @Test
+    void theCodeOfARefusalDecidesWhateverItsWording() {
+        WriteRouter calls = forwarder(1);
+        WriteCall call = call(1);
+        calls.arrive(call, 0);
+        calls.reply(RefusalCode.KEYS_FULL.reply(0, sentToken(), Call.Reply.REFUSED, "other words"), 1);
+        assertTrue(call.settled(), "the write waits for a retry");
+        assertInstanceOf(OverloadedException.class, failureOf(call));
     }
 
     @Test

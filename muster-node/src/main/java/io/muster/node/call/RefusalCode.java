@@ -1,0 +1,161 @@
+package io.muster.node.call;
+
+import io.muster.ClusterStatus.Phase;
+import io.muster.CommandId;
+import io.muster.CommandRejectedException;
+import io.muster.IdempotencyConflictException;
+import io.muster.MembershipException;
+import io.muster.MusterException;
+import io.muster.NoQuorumException;
+import io.muster.NotLeaderException;
+import io.muster.NotReadyException;
+import io.muster.Outcome;
+import io.muster.OverloadedException;
+import io.muster.SessionExpiredException;
+import io.muster.StorageException;
+import io.muster.raft.Payload;
+import io.muster.wire.Call;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reason for which a leader refuses a forwarded call. The reply carries its number, and the leader's message for
+ * people to read.
+ *
+ * <p>Older nodes send no number and recognize a refusal by its message. So the messages must keep the start and the
+ * phrase that each constant names. A node reads a number that it does not know in the same way.
+ */
+public enum RefusalCode {
+    // A more specific constant precedes the general one with the same start.
+    UNKNOWN_COMMAND(1, NotReadyException.CODE, RefusalCode.UNKNOWN_COMMAND_PHRASE),
+    KEYS_FULL(2, OverloadedException.CODE, RefusalCode.KEYS_FULL_PHRASE),
+    OVERLOADED(3, OverloadedException.CODE, ""),
+    NO_QUORUM(4, NoQuorumException.CODE, ""),
+    NOT_LEADER(5, NotLeaderException.CODE, ""),
+    NOT_ENCODABLE(6, CommandRejectedException.CODE, "NOT_ENCODABLE"),
+    TOO_LARGE(7, CommandRejectedException.CODE, ""),
+    VOIDED(8, VoidedWriteException.VOIDED, ""),
+    REPEATED(9, VoidedWriteException.REPEATED, ""),
+    SESSION_EXPIRED(10, SessionExpiredException.CODE, ""),
+    KEY_CONFLICT(11, IdempotencyConflictException.CODE, ""),
+    DISK_FULL(12, StorageException.Reason.DISK_FULL),
+    STORAGE_FAILED(13, StorageException.Reason.FAILED),
+    STORAGE_CORRUPT(14, StorageException.Reason.CORRUPT),
+    CHANGE_PENDING(15, MembershipException.Reason.PENDING),
+    NOT_CAUGHT_UP(16, MembershipException.Reason.NOT_CAUGHT_UP),
+    NO_MAJORITY(17, MembershipException.Reason.NO_MAJORITY),
+    CHANGE_IMPOSSIBLE(18, MembershipException.Reason.IMPOSSIBLE),
+    CHANGE_UNFINISHED(19, MembershipException.Reason.UNFINISHED),
+    NOT_READY(20, "", "");
+
+    /** The phrase in the message of {@link #UNKNOWN_COMMAND}. */
+    public static final String UNKNOWN_COMMAND_PHRASE = "runs a version that does not know ";
+
+    /** The phrase in the message of {@link #KEYS_FULL}. */
+    public static final String KEYS_FULL_PHRASE = "the table of idempotency keys";
+
+    private final int number;
+    private final String start;
+    private final String phrase;
+    private final StorageException.@Nullable Reason storage;
+    private final MembershipException.@Nullable Reason membership;
+
+    RefusalCode(int number, String start, String phrase) {
+        this(number, start, phrase, null, null);
+    }
+
+    RefusalCode(int number, StorageException.Reason reason) {
+        this(number, reason.code(), "", reason, null);
+    }
+
+    RefusalCode(int number, MembershipException.Reason reason) {
+        this(number, MembershipException.CODE + " " + reason + ": ", "", null, reason);
+    }
+
+    RefusalCode(
+            int number,
+            String start,
+            String phrase,
+            StorageException.@Nullable Reason storage,
+            MembershipException.@Nullable Reason membership) {
+        this.number = number;
+        this.start = start;
+        this.phrase = phrase;
+        this.storage = storage;
+        this.membership = membership;
+    }
+
+    /** Returns the code of a refusal that this node has created. */
+    public static RefusalCode of(MusterException refusal) {
+        return ofMessage(refusal.getMessage());
+    }
+
+    /** Returns the code of a reply whose outcome is not {@link Call.Reply#APPLIED}. */
+    public static RefusalCode of(Call.Reply reply) {
+        return Stream.of(values())
+                .filter(code -> code.number == reply.index())
+                .findFirst()
+                .orElseGet(() -> ofMessage(message(reply)));
+    }
+
+    private static RefusalCode ofMessage(String message) {
+        return Stream.of(values())
+                .filter(code -> message.startsWith(code.start) && message.contains(code.phrase))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns the leader's message in a reply. */
+    public static String message(Call.Reply reply) {
+        return new String(reply.payload().toArray(), StandardCharsets.UTF_8);
+    }
+
+    /** Returns a reply with this code. Its outcome is {@link Call.Reply#REFUSED} or {@link Call.Reply#UNKNOWN}. */
+    public Call.Reply reply(int group, long token, int outcome, String message) {
+        return new Call.Reply(group, token, outcome, number, Payload.wrap(message.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Returns whether a write fails at once. A retry would not pass soon, and later writes would wait behind it. */
+    public boolean isFinal() {
+        return switch (this) {
+            case UNKNOWN_COMMAND, KEYS_FULL, NOT_ENCODABLE, TOO_LARGE, VOIDED, REPEATED -> true;
+            default -> false;
+        };
+    }
+
+    /** Returns the exception for a caller. It quotes {@code message} after the words {@code source}. */
+    public MusterException exception(String source, String message, @Nullable CommandId id, Duration election) {
+        String quoted = source + message;
+        String detail = message.startsWith(start) ? message.substring(start.length()) : message;
+        if (storage != null) {
+            return new StorageException(storage, Outcome.DEFINITE, quoted, id);
+        }
+        if (membership != null) {
+            return new MembershipException(membership, source + detail);
+        }
+        return switch (this) {
+            case VOIDED, REPEATED -> new VoidedWriteException(start, detail.strip(), id);
+            case OVERLOADED, KEYS_FULL -> new OverloadedException(quoted, RefusalMapper.SOON, id);
+            case NOT_ENCODABLE ->
+                new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, quoted, id);
+            case TOO_LARGE -> new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, quoted, id);
+            case NO_QUORUM, NOT_LEADER -> new NoQuorumException(quoted, election, id);
+            default -> new NotReadyException(Phase.RUNNING, quoted, id);
+        };
+    }
+
+    /** Returns the exception for a caller whose forwarded call the leader has refused. */
+    public static MusterException exception(Call.Reply reply, @Nullable CommandId id, Duration election) {
+        return of(reply).exception("the leader says: ", message(reply), id, election);
+    }
+
+    /** Returns a copy of a refusal for another call, which fails for the same reason. */
+    public static MusterException copyFor(
+            MusterException refusal, String source, @Nullable CommandId id, Duration election) {
+        String message = refusal.getMessage();
+        int end = message.lastIndexOf(" [command ");
+        return of(refusal).exception(source, end < 0 ? message : message.substring(0, end), id, election);
+    }
+}
