@@ -261,7 +261,7 @@ public final class ConfigKeys {
      * @return true for keys in the catalog and keys of bean methods
      */
     public static boolean known(String name) {
-        return KeyCatalog.find(name).isPresent() || beanKey(name) || KeyCatalog.familyKey(name) != null;
+        return KeyCatalog.known(name);
     }
 
     /**
@@ -271,7 +271,6 @@ public final class ConfigKeys {
      * @return true for {@code muster.bean.<bean>.<method>.consistency}, {@code .max-staleness} and {@code .timeout}
      */
     public static boolean beanKey(String name) {
-        return name.startsWith(BEAN_PREFIX)
-                && name.matches("muster\\.bean\\.[^.]+\\.[^.]+\\.(consistency|max-staleness|timeout)");
+        return KeyCatalog.isBeanKey(name);
     }
 }

@@ -5,6 +5,7 @@ import io.muster.config.ConfigReader;
 import io.muster.config.ConfigText;
 import io.muster.config.MaskedValues;
 import io.muster.spi.ConfigKey;
+import io.muster.spi.NodeFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -67,7 +68,7 @@ public record MusterConfig(
      * @return the configuration or its errors, and any warnings
      */
     public static Reading read(Function<String, @Nullable String> source, Collection<String> names) {
-        return ConfigReader.read(source, names);
+        return ConfigReader.read(source, names, data -> NodeFactory.installed().storedNodeId(data));
     }
 
     /**

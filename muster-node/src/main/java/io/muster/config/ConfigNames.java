@@ -78,11 +78,6 @@ final class ConfigNames {
         this.values = values;
     }
 
-    /** Returns the environment variable that sets a key. */
-    static String variable(ConfigKey<?> key) {
-        return key.name().replaceAll("[^a-z0-9]", "_").toUpperCase(Locale.ROOT);
-    }
-
     /**
      * Reports configuration properties that are unknown {@code muster.*} keys or probable misspellings of known ones.
      *
@@ -92,7 +87,7 @@ final class ConfigNames {
         boolean warn = values.choice(RuntimeKeys.CONFIG_UNKNOWN).equals("warn");
         for (String name : new TreeSet<>(names)) {
             String bare = PROFILE.matcher(name).replaceFirst("");
-            if (ConfigKeys.known(bare)
+            if (KeyCatalog.known(bare)
                     || ConfigLists.isElement(bare)
                     || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)
@@ -106,7 +101,8 @@ final class ConfigNames {
                 values.error(
                         1501,
                         name,
-                        "unknown name, did you mean " + (bare.contains(".") ? credential.name() : variable(credential))
+                        "unknown name, did you mean "
+                                + (bare.contains(".") ? credential.name() : ConfigValues.variable(credential))
                                 + "? This node would run without TLS; correct the name, or set muster.tls.mode=off");
             } else if (name.startsWith("muster.")) {
                 report(name, "unknown key" + nearest(name), warn);
@@ -139,7 +135,7 @@ final class ConfigNames {
             return null;
         }
         ConfigKey<?> near = meant(words);
-        if (near != null && (bare.equals(variable(near)) || values.lookup(near.name()) != null)) {
+        if (near != null && (bare.equals(ConfigValues.variable(near)) || values.lookup(near.name()) != null)) {
             return null;
         }
         if (near != null && SecurityKeys.KEYS.all().contains(near)) {
@@ -179,7 +175,7 @@ final class ConfigNames {
     private void checkNearMiss(String name, String bare, boolean warn) {
         List<String> words = words(bare);
         ConfigKey<?> meant = String.join("", words).startsWith("muster") ? meant(words) : null;
-        if (meant == null || bare.equals(variable(meant))) {
+        if (meant == null || bare.equals(ConfigValues.variable(meant))) {
             return;
         }
         boolean profile = !bare.equals(name);
@@ -194,12 +190,12 @@ final class ConfigNames {
         }
         boolean variable = bare.startsWith("MUSTER_");
         String text = variable
-                ? "unknown environment variable, did you mean " + variable(meant) + "?"
+                ? "unknown environment variable, did you mean " + ConfigValues.variable(meant) + "?"
                 : "unknown key, did you mean " + meant.name() + "?";
         if (!name.chars().allMatch(c -> c >= ' ' && c <= '~')) {
             text += " The name contains invisible characters: save the file as UTF-8 without a byte order mark";
         }
-        boolean typo = variable && !profile && distance(name, variable(meant)) <= slips(name);
+        boolean typo = variable && !profile && distance(name, ConfigValues.variable(meant)) <= slips(name);
         boolean critical = CRITICAL.contains(meant) && (profile || inForce == null);
         report(name, text, warn || !(typo || critical));
     }

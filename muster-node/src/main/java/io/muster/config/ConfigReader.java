@@ -1,11 +1,9 @@
 package io.muster.config;
 
-import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.Preset;
 import io.muster.spi.ConfigKey;
-import io.muster.spi.NodeFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -28,17 +26,29 @@ public final class ConfigReader {
     private final Collection<String> names;
     private final ConfigValues values;
     private final ConfigPaths paths;
+    private final Function<Path, Optional<String>> storedNodeId;
 
-    private ConfigReader(Function<String, @Nullable String> source, Collection<String> names) {
+    private ConfigReader(
+            Function<String, @Nullable String> source,
+            Collection<String> names,
+            Function<Path, Optional<String>> storedNodeId) {
+        this.storedNodeId = storedNodeId;
         this.source = source;
         this.names = names;
         this.values = new ConfigValues(source, names);
         this.paths = new ConfigPaths(values);
     }
 
-    /** Reads and validates a configuration; see {@link MusterConfig#read}. */
-    public static MusterConfig.Reading read(Function<String, @Nullable String> source, Collection<String> names) {
-        return new ConfigReader(source, names).read();
+    /**
+     * Reads and validates a configuration; see {@link MusterConfig#read}.
+     *
+     * @param storedNodeId returns the id of the node that owns a data directory
+     */
+    public static MusterConfig.Reading read(
+            Function<String, @Nullable String> source,
+            Collection<String> names,
+            Function<Path, Optional<String>> storedNodeId) {
+        return new ConfigReader(source, names, storedNodeId).read();
     }
 
     private MusterConfig.Reading read() {
@@ -186,7 +196,7 @@ public final class ConfigReader {
             }
             Optional<String> stored = Optional.ofNullable(directory)
                     .filter(ConfigPaths::holdsData)
-                    .flatMap(data -> NodeFactory.installed().storedNodeId(data));
+                    .flatMap(storedNodeId);
             String name = stored.orElseGet(ConfigReader::hostName);
             return ConfigText.validId(name) ? name : "localhost";
         }
@@ -350,7 +360,7 @@ public final class ConfigReader {
     private Map<String, String> beans(Preset preset) {
         Map<String, String> beans = new TreeMap<>();
         for (String name : names) {
-            String value = ConfigKeys.beanKey(name) ? source.apply(name) : null;
+            String value = KeyCatalog.isBeanKey(name) ? source.apply(name) : null;
             if (value != null) {
                 beans.put(name, value);
             }

@@ -104,8 +104,9 @@ final class ConfigRules {
             if (values.hasError(key) || (!values.empty(key) && values.explicit(key) == null)) {
                 continue;
             }
-            String text = "is empty (as a key or as " + ConfigNames.variable(key) + "), which makes this node a cluster"
-                    + " of one. Give it a value, or set muster.bootstrap.expect=1 to run a single node";
+            String text =
+                    "is empty (as a key or as " + ConfigValues.variable(key) + "), which makes this node a cluster"
+                            + " of one. Give it a value, or set muster.bootstrap.expect=1 to run a single node";
             if (config.preset() == Preset.PRODUCTION && (directory == null || !ConfigPaths.holdsData(directory))) {
                 values.error(1505, key, text);
             } else {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -104,9 +105,14 @@ public final class ConfigValues {
         return value;
     }
 
+    /** Returns the environment variable that sets a key. */
+    static String variable(ConfigKey<?> key) {
+        return key.name().replaceAll("[^a-z0-9]", "_").toUpperCase(Locale.ROOT);
+    }
+
     /** Returns whether a key is present without a value. MicroProfile Config lists such a key but gives no value. */
     boolean empty(ConfigKey<?> key) {
-        String variable = ConfigNames.variable(key);
+        String variable = variable(key);
         String exported = names.contains(variable) ? Objects.requireNonNullElse(lookup(variable), "") : null;
         return explicit(key) == null
                 && (lookup(key.name()) != null

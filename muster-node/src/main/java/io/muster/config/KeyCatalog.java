@@ -64,6 +64,17 @@ public final class KeyCatalog {
                 .toList();
     }
 
+    /** Returns whether Muster reads a key. */
+    public static boolean known(String name) {
+        return find(name).isPresent() || isBeanKey(name) || familyKey(name) != null;
+    }
+
+    /** Returns whether a key configures a bean method. */
+    public static boolean isBeanKey(String name) {
+        return name.startsWith("muster.bean.")
+                && name.matches("muster\\.bean\\.[^.]+\\.[^.]+\\.(consistency|max-staleness|timeout)");
+    }
+
     static void checkModules(ConfigValues values) {
         MODULES.forEach(module -> module.check(values));
     }

@@ -63,7 +63,7 @@ class DeploymentFilesTest {
                 FILES.resolve("alerts.yaml"));
         for (ConfigKey<?> key : KeyCatalog.all()) {
             names.remove(key.name());
-            names.remove(ConfigNames.variable(key));
+            names.remove(ConfigValues.variable(key));
         }
         assertEquals(Set.of(), names);
     }
