@@ -37,7 +37,7 @@
           <propertyExpansion>cfg=${project.basedir}/config/checkstyle</propertyExpansion>
           <sourceDirectories>${project.basedir}</sourceDirectories>
           <includes>muster-*/src/main/java/**/*.java,muster-*/src/test/java/**/*.java,muster-runtimes/*/src/*/java/**/*.java,muster-runtimes/application/java/**/*.java</includes>
-          <violationSeverity>warning</violationSeverity>
+          <violationSeverity>error</violationSeverity>
           <consoleOutput>true</consoleOutput>
         </configuration>
         <dependencies>

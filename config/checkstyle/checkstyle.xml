@@ -13,7 +13,9 @@
     <property name="file" value="${cfg}/suppressions.xml"/>
   </module>
 
+  <!-- A long file may have two jobs. Divide it only if it has. -->
   <module name="FileLength">
+    <property name="severity" value="warning"/>
     <property name="max" value="500"/>
   </module>
   <module name="LineLength">

@@ -162,7 +162,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="storage">
-      <allow pkg="io.muster.node.(env|peer|call|storage)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|backup\.format|storage)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="snapshots">
@@ -204,6 +204,18 @@
     <subpackage name="voiding">
       <allow pkg="io.muster.node.(env|peer|call|snapshots|state|membership|loop|groups|voiding)" regex="true"/>
       <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="components">
+      <disallow pkg="io.muster.node.(backup|bootstrap)" regex="true"/>
+      <disallow pkg="io.muster.node" exact-match="true"/>
+    </subpackage>
+    <subpackage name="backup">
+      <disallow pkg="io.muster.node" exact-match="true"/>
+      <!-- The format lies below the storage. -->
+      <subpackage name="format">
+        <allow pkg="io.muster.node.backup.format"/>
+        <disallow pkg="io.muster.node"/>
+      </subpackage>
     </subpackage>
     <subpackage name="bootstrap">
       <allow pkg="io.muster.node.(env|peer|storage|bootstrap)" regex="true"/>

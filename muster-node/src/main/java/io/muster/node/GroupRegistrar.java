@@ -6,6 +6,7 @@ import io.muster.GroupException;
 import io.muster.GroupException.Reason;
 import io.muster.MusterNode;
 import io.muster.log.LogOptions;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;

@@ -5,6 +5,7 @@ import io.muster.Consistency;
 import io.muster.codec.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.inspect.ReplicaAccess;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.BoundedDigest;
 import io.muster.node.state.GroupStateMachine;

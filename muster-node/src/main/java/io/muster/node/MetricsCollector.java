@@ -3,6 +3,7 @@ package io.muster.node;
 import io.muster.Administration.ReleaseStatus;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.log.LogStats;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.KeyBudget;

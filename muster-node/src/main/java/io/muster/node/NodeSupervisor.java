@@ -9,6 +9,7 @@ import io.muster.config.ClusterKeys;
 import io.muster.discovery.Discovery;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.Readiness;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;

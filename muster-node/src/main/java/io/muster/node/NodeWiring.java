@@ -8,6 +8,7 @@ import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.Request;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.BuildsFile;
 import io.muster.node.env.ContainerContext;
 import io.muster.node.env.EventHub;

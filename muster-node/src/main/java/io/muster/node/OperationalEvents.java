@@ -1,6 +1,7 @@
 package io.muster.node;
 
 import io.muster.ClusterEvent;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.env.StorageObserver;
 import io.muster.node.groups.LocalGroup;
 import java.util.Map;

@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.muster.Host;
 import io.muster.config.RuntimeKeys;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.loop.PublishedStatus;

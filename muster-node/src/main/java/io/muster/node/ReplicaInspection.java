@@ -6,6 +6,7 @@ import io.muster.ServiceException;
 import io.muster.apply.Envelope;
 import io.muster.codec.Excerpt;
 import io.muster.log.LogStore;
+import io.muster.node.backup.BackupCall;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.Request;
 import io.muster.node.groups.LocalGroup;

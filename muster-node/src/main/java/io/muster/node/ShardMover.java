@@ -8,6 +8,7 @@ import io.muster.MusterException;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.Request;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.loop.LeaderReport;

@@ -10,6 +10,7 @@ import io.muster.codec.Unpacker;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Request;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;

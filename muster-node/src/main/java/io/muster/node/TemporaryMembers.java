@@ -8,6 +8,7 @@ import io.muster.MusterException;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.config.PermanentMembers;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.wire.NodeKey;

@@ -14,6 +14,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.StateMachine;
 import io.muster.Subscriber;
+import io.muster.node.backup.BackupRequest;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.BusyCarriers;
 import io.muster.spi.Repeater;

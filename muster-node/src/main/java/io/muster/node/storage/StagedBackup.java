@@ -12,6 +12,8 @@ import io.muster.log.LogFullException;
 import io.muster.log.LogIdentity;
 import io.muster.log.LogOwner;
 import io.muster.log.LogStore;
+import io.muster.node.backup.format.BackupFormat;
+import io.muster.node.backup.format.BackupKeys;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.NodeMetadata;

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.node.state.Capture;
 import java.time.Duration;

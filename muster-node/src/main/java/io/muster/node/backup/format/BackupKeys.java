@@ -1,4 +1,4 @@
-package io.muster.node.storage;
+package io.muster.node.backup.format;
 
 import io.muster.BackupException;
 import io.muster.MusterConfig;
@@ -29,7 +29,7 @@ public final class BackupKeys {
         this.secrets = secrets;
     }
 
-    static BackupKeys of(MusterConfig config) {
+    public static BackupKeys of(MusterConfig config) {
         return config.get(StorageKeys.BACKUP_KEY_FILE).map(BackupKeys::read).orElse(NONE);
     }
 

@@ -1,4 +1,4 @@
-package io.muster.node.storage;
+package io.muster.node.backup.format;
 
 import io.muster.Backup;
 import io.muster.BackupException;
@@ -52,7 +52,7 @@ public final class BackupFormat {
      * Receives the groups' snapshots while a backup is being read. The bytes arrive before the backup's checksum has
      * been verified.
      */
-    interface Sink {
+    public interface Sink {
         /**
          * Receives the next chunk of the snapshot that {@code part} describes. {@code last} is true for that snapshot's
          * final chunk.
@@ -132,7 +132,7 @@ public final class BackupFormat {
      * Reads and verifies a backup, and passes its snapshots to the sink. If {@code keys} is null, the snapshots of an
      * encrypted backup are skipped.
      */
-    static Backup read(InputStream source, OutputStream copy, @Nullable BackupKeys keys, Sink sink) {
+    public static Backup read(InputStream source, OutputStream copy, @Nullable BackupKeys keys, Sink sink) {
         CopyingStream copying = new CopyingStream(source, copy);
         MessageDigest sha = sha256();
         DataInputStream in =

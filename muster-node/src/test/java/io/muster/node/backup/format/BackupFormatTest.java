@@ -1,4 +1,4 @@
-package io.muster.node.storage;
+package io.muster.node.backup.format;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,10 +1,11 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.CallInterruptedException;
 import io.muster.RequestException;
 import io.muster.Requests;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.env.SystemThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the {@link BackupRequest}s of this node's backups. Thread-safe. */
-final class RemoteSnapshots {
+public final class RemoteSnapshots {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final NodeComponents parts;
@@ -30,7 +31,7 @@ final class RemoteSnapshots {
     private final WritePauses pauses;
     private final AtomicLong attempts;
 
-    RemoteSnapshots(NodeComponents parts, Requests requests, WritePauses pauses) {
+    public RemoteSnapshots(NodeComponents parts, Requests requests, WritePauses pauses) {
         this.parts = parts;
         this.requests = requests;
         this.pauses = pauses;

@@ -1,4 +1,4 @@
-package io.muster.node.storage;
+package io.muster.node.backup.format;
 
 import io.muster.Backup;
 import io.muster.MusterConfig;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The beginning of a backup, which is never compressed or encrypted. See {@link BackupFormat} for its layout. */
-record BackupManifest(
+public record BackupManifest(
         int version,
         Instant time,
         String cluster,
@@ -52,7 +52,7 @@ record BackupManifest(
         return HexFormat.of().formatHex(salt);
     }
 
-    static BackupManifest read(DataInputStream in) throws IOException {
+    public static BackupManifest read(DataInputStream in) throws IOException {
         BackupFormat.require(
                 in.readLong() == MAGIC, "it does not begin like a Muster backup (unpack it if it is compressed)");
         int version = in.readInt();

@@ -1,4 +1,4 @@
-package io.muster.node.storage;
+package io.muster.node.backup.format;
 
 import io.muster.snapshot.Deflate;
 import java.io.DataOutputStream;

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import java.nio.ByteBuffer;
 
@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
  * @param attempt identifies one attempt at one backup
  * @param group the id of the shard whose snapshot is requested
  */
-record BackupRequest(byte operation, long attempt, int group, long number) {
-    static final String TOPIC = "muster.backup";
+public record BackupRequest(byte operation, long attempt, int group, long number) {
+    public static final String TOPIC = "muster.backup";
 
     /**
      * The request topic that nodes of the previous Muster release use to fetch a snapshot for a backup. They send only
@@ -28,9 +28,9 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
      * The operation code that asks a node for a chunk of the snapshot that it took for a backup. The request's {@code
      * number} field is the chunk's offset.
      */
-    static final byte READ = 1;
+    public static final byte READ = 1;
 
-    static final byte CLOSE = 2;
+    public static final byte CLOSE = 2;
 
     /**
      * The operation code that asks a node to pause writes in all groups for a backup. The request's {@code number}
@@ -42,25 +42,25 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
      * The operation code that asks a node to prepare its replica of a shard for a backup snapshot. The request's {@code
      * number} field is the time limit for the whole snapshot, in milliseconds.
      */
-    static final byte PREPARE = 4;
+    public static final byte PREPARE = 4;
 
     /**
      * The operation code that asks a node for a group's commit index. The request's {@code number} field is the timeout
      * in milliseconds.
      */
-    static final byte COMMIT_INDEX = 5;
+    public static final byte COMMIT_INDEX = 5;
 
     /**
      * The operation code that asks a node to start a snapshot for a backup. The request's {@code number} field is the
      * snapshot's log index.
      */
-    static final byte CAPTURE = 6;
+    public static final byte CAPTURE = 6;
 
     /**
      * Operation that waits until the snapshot requested earlier for this backup is stored, and returns its index, term
      * and size. The reply is empty if the snapshot could not be taken at the requested index.
      */
-    static final byte DESCRIBE = 7;
+    public static final byte DESCRIBE = 7;
 
     static final int CHUNK_BYTES = 256 << 10;
 
@@ -71,7 +71,7 @@ record BackupRequest(byte operation, long attempt, int group, long number) {
         return new BackupRequest(in.get(), in.getLong(), in.getInt(), in.getLong());
     }
 
-    byte[] encode() {
+    public byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .put(operation)
                 .putLong(attempt)

@@ -1,17 +1,18 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.GroupException;
 import io.muster.duty.ExponentialBackoff;
+import io.muster.node.backup.format.BackupFormat;
+import io.muster.node.backup.format.BackupOptions;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
 import io.muster.node.state.ReleasedState;
-import io.muster.node.storage.BackupFormat;
-import io.muster.node.storage.BackupOptions;
 import io.muster.node.storage.GroupIds;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -33,7 +34,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
  * <p>It tries again if the cut fails, or if a group is created or deleted during it. So the saved catalog always lists
  * exactly the saved groups.
  */
-final class OnlineBackup {
+public final class OnlineBackup {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
     /**
@@ -48,13 +49,13 @@ final class OnlineBackup {
     private final List<GroupSnapshot> snapshots = new ArrayList<>();
     private final Set<String> outdated = new ConcurrentSkipListSet<>();
 
-    OnlineBackup(BackupCall call, RemoteSnapshots remote) {
+    public OnlineBackup(BackupCall call, RemoteSnapshots remote) {
         this.call = call;
         this.parts = call.parts();
         this.remote = remote;
     }
 
-    void snapshot(String name) {
+    public void snapshot(String name) {
         LocalGroup group = parts.table().require(name);
         if (!group.handle().isLocal()) {
             throw LocalSnapshot.refused(name, "it is placed on other nodes. Call one of them");
@@ -83,7 +84,7 @@ final class OnlineBackup {
         }
     }
 
-    Backup write(OutputStream out, String description) {
+    public Backup write(OutputStream out, String description) {
         LockedSection.forbid("an administration call");
         BackupOptions options = BackupOptions.of(parts.config(), description);
         try {

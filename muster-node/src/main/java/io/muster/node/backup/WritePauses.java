@@ -1,7 +1,8 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Request;
+import io.muster.node.components.NodeComponents;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * <p>Each pause ends by itself, so a backup whose node fails cannot block writes. A pause that is lost or ends early
  * only makes its backup try again.
  */
-final class WritePauses {
+public final class WritePauses {
     static final Duration LONGEST = Duration.ofSeconds(2);
 
     private final NodeComponents parts;
@@ -21,7 +22,7 @@ final class WritePauses {
     // The time at which each pause ends, by backup attempt id. Only the event loop uses it.
     private final Map<Long, Long> ends = new TreeMap<>();
 
-    WritePauses(NodeComponents parts, Mailbox<Request> loop) {
+    public WritePauses(NodeComponents parts, Mailbox<Request> loop) {
         this.parts = parts;
         this.loop = loop;
     }

@@ -1,16 +1,17 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.BackupException;
 import io.muster.CallInterruptedException;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Request;
+import io.muster.node.components.NodeComponents;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** Holds the deadline of one backup, snapshot or inspection call, and provides the waits that its thread needs. */
-final class BackupCall {
+public final class BackupCall {
     private static final long POLL_NANOS = 1_000_000;
 
     /**
@@ -30,7 +31,7 @@ final class BackupCall {
     private final Duration timeout;
     private final long deadline;
 
-    BackupCall(NodeComponents parts, Mailbox<Request> loop, Duration timeout) {
+    public BackupCall(NodeComponents parts, Mailbox<Request> loop, Duration timeout) {
         parts.requireMember();
         this.parts = parts;
         this.loop = loop;
@@ -38,7 +39,7 @@ final class BackupCall {
         this.deadline = now() + timeout.toNanos();
     }
 
-    NodeComponents parts() {
+    public NodeComponents parts() {
         return parts;
     }
 
@@ -46,12 +47,12 @@ final class BackupCall {
         return parts.environment().nanoTime();
     }
 
-    Duration remaining() {
+    public Duration remaining() {
         return Duration.ofNanos(Math.max(POLL_NANOS, deadline - now()));
     }
 
     /** Passes a request to the event loop, and waits while its queue is full. */
-    void offer(Request request) {
+    public void offer(Request request) {
         while (!loop.offer(request)) {
             pause("this node was overloaded");
         }
@@ -61,7 +62,7 @@ final class BackupCall {
      * Waits briefly before the next attempt. If the call's deadline has passed, throws a {@link BackupException} whose
      * message includes {@code reason}.
      */
-    void pause(String reason) {
+    public void pause(String reason) {
         if (deadline - now() <= 0) {
             requireRunning();
             throw new BackupException(
@@ -76,7 +77,7 @@ final class BackupCall {
      * Parks the calling thread for one polling interval, even if the call's deadline has passed. Throws if the node is
      * no longer running.
      */
-    void pause() {
+    public void pause() {
         requireRunning();
         parts.environment().park(this, POLL_NANOS);
     }

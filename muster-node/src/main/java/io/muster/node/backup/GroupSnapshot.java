@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.Backup;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.backup;
 
 import io.muster.Backup;
 import io.muster.BackupException;
@@ -6,6 +6,7 @@ import io.muster.Host;
 import io.muster.Requests;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Request;
+import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
@@ -22,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Answers the {@link BackupRequest}s of other nodes: pauses writes, and keeps snapshots of shards open for those nodes
  * to read. Thread-safe.
  */
-final class SnapshotLender {
+public final class SnapshotLender {
     private static final byte[] NOTHING = {};
     private static final int LOANS_MAX = 4096;
 
@@ -57,14 +58,14 @@ final class SnapshotLender {
     private final WritePauses pauses;
     private final Map<Key, Loan> loans = new ConcurrentHashMap<>();
 
-    SnapshotLender(NodeComponents parts, Mailbox<Request> loop, Host host, WritePauses pauses) {
+    public SnapshotLender(NodeComponents parts, Mailbox<Request> loop, Host host, WritePauses pauses) {
         this.parts = parts;
         this.loop = loop;
         this.host = host;
         this.pauses = pauses;
     }
 
-    void serve(Requests requests) {
+    public void serve(Requests requests) {
         requests.serve(BackupRequest.TOPIC, this::receive);
         requests.serve(BackupRequest.OLD_TOPIC, this::receive);
     }

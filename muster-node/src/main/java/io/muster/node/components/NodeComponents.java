@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.components;
 
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  *
  * @param release unlocks the data directory
  */
-record NodeComponents(
+public record NodeComponents(
         MusterConfig config,
         KnownMembers knownMembers,
         GroupTable table,
@@ -53,12 +53,12 @@ record NodeComponents(
 
         NodeEnvironment environment) {
     /** Returns all running groups by name. */
-    Map<String, LocalGroup> groups() {
+    public Map<String, LocalGroup> groups() {
         return table.all();
     }
 
     /** Refuses an operation of administration on a client. */
-    void requireMember() {
+    public void requireMember() {
         if (config.client()) {
             throw new ServiceException(
                     "MUSTER-0654",
@@ -67,17 +67,17 @@ record NodeComponents(
         }
     }
 
-    boolean isAbandoned(LocalGroup group) {
+    public boolean isAbandoned(LocalGroup group) {
         return view.isAbandoned(group.driver().snapshot());
     }
 
     /** Returns the last published status of each group. */
-    List<Status> statuses() {
+    public List<Status> statuses() {
         return statuses(table.all());
     }
 
     /** Returns the statuses of the groups that are declared at startup and have a replica on every member. */
-    List<Status> staticGroups() {
+    public List<Status> staticGroups() {
         return table.commonGroups().stream()
                 .map(localGroup -> localGroup.driver().snapshot().status())
                 .toList();
@@ -87,7 +87,7 @@ record NodeComponents(
      * Returns the statuses of the Raft groups that are replicated on every member. Shards that are assigned to selected
      * nodes are left out.
      */
-    List<Status> unplaced() {
+    public List<Status> unplaced() {
         return table.all().values().stream()
                 .filter(localGroup -> !localGroup.driver().placement().placed())
                 .map(localGroup -> localGroup.driver().snapshot().status())
@@ -97,7 +97,7 @@ record NodeComponents(
     /**
      * Returns the numeric identifiers of the nodes that are voters in at least one of the groups declared at startup.
      */
-    Set<Long> voters() {
+    public Set<Long> voters() {
         Set<Long> keys = new TreeSet<>();
         table.staticGroups().values().stream()
                 .map(localGroup -> localGroup
@@ -119,7 +119,7 @@ record NodeComponents(
     }
 
     /** Returns the addresses of the members, leaders first. */
-    List<String> endpoints(NodeContext context) {
+    public List<String> endpoints(NodeContext context) {
         List<String> all = new ArrayList<>();
         Stream.concat(statuses().stream().map(Status::leader), knownMembers.members().keySet().stream())
                 .map(context::addressOf)

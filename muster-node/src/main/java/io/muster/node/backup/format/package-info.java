@@ -1,0 +1,9 @@
+/**
+ * The bytes of a backup: its manifest, chunks, compression and encryption. The storage uses them too.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.node.backup.format;
+
+import org.jspecify.annotations.NullMarked;
