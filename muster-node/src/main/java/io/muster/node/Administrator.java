@@ -2,37 +2,18 @@ package io.muster.node;
 
 import io.muster.Administration;
 import io.muster.Backup;
-import io.muster.CallInterruptedException;
 import io.muster.Group;
-import io.muster.GroupException;
 import io.muster.Member;
 import io.muster.MemberChange;
-import io.muster.MembershipException;
-import io.muster.MusterException;
-import io.muster.NoQuorumException;
-import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.backup.OnlineBackup;
 import io.muster.node.backup.RemoteSnapshots;
-import io.muster.node.call.CallFuture;
-import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.Request;
 import io.muster.node.components.NodeComponents;
-import io.muster.node.env.NodeLogger;
-import io.muster.node.groups.LocalGroup;
-import io.muster.node.membership.AdminRequest;
-import io.muster.node.membership.MembershipCoordinator;
-import io.muster.node.peer.MemberInfo;
 import io.muster.node.release.ReleaseCommands;
-import io.muster.raft.Membership;
-import io.muster.raft.Membership.Standing;
-import io.muster.raft.Status;
-import io.muster.wire.NodeKey;
 import java.io.OutputStream;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -40,42 +21,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Implements {@link Administration} by repeating each request until the local configuration shows its result.
- *
- * <p>A lost reply therefore costs only another request. Runs on the caller's thread.
- */
+/** Implements {@link Administration} by passing each operation to the class that does it, on the caller's thread. */
 final class Administrator implements Administration, ReplicaAccess.Provider {
-    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
-    /** The pause before a refused membership change or leadership transfer is requested again. */
-    private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
-
-    /**
-     * The time that must remain before a call's deadline for a refused request to be sent again. A request sent with
-     * less time left would time out, and the caller would see the timeout instead of the reason for the refusal.
-     */
-    private static final long RETRY_MARGIN_NANOS = Duration.ofMillis(100).toNanos();
-
-    private static final Reply NO_REPLY = new Reply(false, null);
-
-    /**
-     * The outcome of an administrative request to the leader, such as a membership change. {@code heard} is true if a
-     * reply arrived, and {@code refusal} is the reason if the request was refused. A reply without a refusal means that
-     * the change has begun or is not needed.
-     */
-    private record Reply(boolean heard, @Nullable MusterException refusal) {}
-
     private final NodeComponents parts;
     private final Mailbox<Request> loop;
     private final GroupRegistrar registrar;
     private final ShardMover mover;
+    private final MembershipRequests members;
     private final RemoteSnapshots snapshots;
     private final OperationalEvents events;
     private final StateAdoption adoption;
@@ -85,11 +38,13 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
             NodeComponents parts,
             Mailbox<Request> loop,
             ShardMover mover,
+            MembershipRequests members,
             RemoteSnapshots snapshots,
             StateAdoption adoption) {
         this.adoption = adoption;
         this.replicas = new LocalReplicas(parts);
         this.mover = mover;
+        this.members = members;
         this.snapshots = snapshots;
         this.parts = parts;
         this.loop = loop;
@@ -209,287 +164,21 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     @Override
     public void change(List<MemberChange> changes, Duration timeout) {
-        changes.stream()
-                .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
-                .forEach(change -> TemporaryMembers.checkRemovable(parts, change.id()));
-        change(changes, deadline(timeout), false);
-    }
-
-    /** Removes a temporary member that is stopping or silent. */
-    void removeTemporary(String id, Duration timeout) {
-        change(List.of(MemberChange.remove(id)), deadline(timeout), false);
-    }
-
-    /**
-     * Applies membership changes to all groups, one group after the other.
-     *
-     * <p>{@code begun} is true if an earlier step of the same API call has already changed the membership. In that case
-     * a refusal is reported as an unfinished change, so that the caller does not assume that nothing has changed.
-     */
-    private void change(List<MemberChange> changes, long deadline, boolean begun) {
-        parts.requireMember();
-        long distinct = changes.stream().map(MemberChange::id).distinct().count();
-        if (distinct != changes.size()) {
-            throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "a node is changed twice: " + changes);
-        }
-        changes.stream()
-                .filter(change -> change.kind() == MemberChange.Kind.REMOVE)
-                .forEach(change -> mover.checkRemovable(change.id()));
-        AdminRequest adminRequest = AdminRequest.members(changes);
-        // Static groups come first, including the catalog, so that groups created later start with the new members.
-        boolean earlier = begun;
-        for (LocalGroup localGroup : parts.table().commonGroups()) {
-            repeatUntil(localGroup, adminRequest, seen -> fulfilled(seen, changes), deadline, earlier);
-            earlier = true;
-        }
-        for (LocalGroup localGroup : parts.groups().values()) {
-            // Groups of which this node is not a member follow the catalog by themselves.
-            if (parts.table().staticGroups().containsValue(localGroup) || hasLeft(localGroup)) {
-                continue;
-            }
-            try {
-                repeatUntil(localGroup, adminRequest, seen -> fulfilled(seen, changes), deadline, true);
-            } catch (GroupException deleted) {
-                LOG.log(Level.DEBUG, "the group was deleted during the change", deleted);
-            }
-        }
-    }
-
-    private long deadline(Duration timeout) {
-        return parts.environment().nanoTime() + timeout.toNanos();
-    }
-
-    private static boolean fulfilled(Status seen, List<MemberChange> changes) {
-        boolean settled = !seen.membership().electorate().joint() && seen.membershipIndex() <= seen.commit();
-        return settled && changes.stream().allMatch(change -> fulfilled(seen.membership(), change));
-    }
-
-    private static boolean fulfilled(Membership group, MemberChange change) {
-        Membership.Member member = group.member(NodeKey.of(change.id()));
-        Standing standing = member == null ? Standing.GONE : member.standing();
-        boolean found = member == null
-                || change.address().isEmpty()
-                || MemberInfo.of(member).address().equals(change.address());
-        return found
-                && switch (change.kind()) {
-                    case ADD, ADD_LEARNER -> standing != Standing.GONE;
-                    case PROMOTE -> standing == Standing.VOTER;
-                    case DEMOTE -> standing == Standing.LEARNER;
-                    case REMOVE -> standing == Standing.GONE;
-                };
+        members.change(changes, timeout);
     }
 
     @Override
     public void replace(String old, String id, String address, Duration timeout) {
-        parts.requireMember();
-        if (old.equals(id)) {
-            throw new MembershipException(MembershipException.Reason.IMPOSSIBLE, "'" + id + "' cannot replace itself");
-        }
-        long deadline = deadline(timeout);
-        TemporaryMembers.checkRemovable(parts, old);
-        mover.checkRemovable(old);
-        boolean needsAdding = parts.groups().values().stream()
-                .anyMatch(localGroup -> !localGroup.driver().placement().placed() && !votes(localGroup, id));
-        if (needsAdding) {
-            change(List.of(MemberChange.addLearner(id, address)), deadline, false);
-        }
-        change(List.of(MemberChange.promote(id), MemberChange.remove(old)), deadline, needsAdding);
-    }
-
-    private static boolean votes(LocalGroup localGroup, String id) {
-        Membership.Member member =
-                localGroup.driver().snapshot().status().membership().member(NodeKey.of(id));
-        return member != null && member.standing() == Standing.VOTER;
+        members.replace(old, id, address, timeout);
     }
 
     @Override
     public void transfer(String group, String id, Duration timeout) {
-        long key = NodeKey.of(id);
-        if (!localGroup(group).handle().isLocal()) {
-            mover.transfer(localGroup(group), key, timeout);
-            return;
-        }
-        repeatUntil(
-                localGroup(group), AdminRequest.leader(key), seen -> seen.leader() == key, deadline(timeout), false);
+        members.transfer(group, id, timeout);
     }
 
     @Override
     public void stepDown(String group, Duration timeout) {
-        LocalGroup localGroup = localGroup(group);
-        if (!localGroup.handle().isLocal()) {
-            mover.transfer(localGroup, 0, timeout);
-            return;
-        }
-        long present = localGroup.driver().snapshot().status().leader();
-        Predicate<Status> another = seen -> seen.leader() != 0 && seen.leader() != present;
-        repeatUntil(localGroup, AdminRequest.leader(0), another, deadline(timeout), false);
-    }
-
-    private LocalGroup localGroup(String group) {
-        parts.requireMember();
-        return parts.table().require(group);
-    }
-
-    /**
-     * Sends a request to the group's leader repeatedly, until the local status of the group satisfies {@code
-     * fulfilled}.
-     *
-     * <p>The leader may still be processing an earlier, opposite membership change that this node has not seen. A
-     * membership request is therefore sent at least once, even if the local status already shows the requested members.
-     *
-     * @param earlier true if other groups already began this change, so that a failure may leave it partly done
-     */
-    private void repeatUntil(
-            LocalGroup localGroup,
-            AdminRequest adminRequest,
-            Predicate<Status> fulfilled,
-            long deadline,
-            boolean earlier) {
-        MusterException refusal = null;
-        boolean begun = earlier;
-        boolean heard = adminRequest.changes().isEmpty();
-        long askAt = parts.environment().nanoTime();
-        long lastAt = deadline - Math.min(RETRY_MARGIN_NANOS, (deadline - askAt) / 4);
-        long known = known(localGroup, adminRequest, deadline, begun);
-        while (true) {
-            boolean so = isFulfilled(localGroup.driver().snapshot().status(), known, fulfilled);
-            if (so && (heard || hasRemovedSelf(localGroup, adminRequest))) {
-                return;
-            }
-            String name = localGroup.handle().name();
-            if (!localGroup.equals(parts.groups().get(name))) {
-                throw GroupLifetime.deleted(name, null);
-            }
-            long now = parts.environment().nanoTime();
-            if (parts.isAbandoned(localGroup)) {
-                throw unfinished(localGroup, refusal);
-            }
-            if (deadline - now <= 0) {
-                throw refusal == null || begun || so ? unfinished(localGroup, refusal) : refusal;
-            }
-            if (askAt - now <= 0 && (refusal == null || lastAt - now > 0)) {
-                Reply reply = ask(localGroup, adminRequest, deadline - now);
-                refusal = reply.refusal();
-                begun |= refusal == null;
-                if (refusal != null && !refusal.retryable()) {
-                    throw begun && !(refusal instanceof GroupException) ? unfinished(localGroup, refusal) : refusal;
-                }
-                long pause = reply.heard() && refusal == null
-                        ? parts.config().timing().electionTimeout().toNanos()
-                        : PAUSE_NANOS;
-                askAt = parts.environment().nanoTime() + pause;
-                if (reply.heard() && refusal == null && !heard) {
-                    heard = true;
-                    // Earlier changes are committed by now, but this node may not have applied them.
-                    known = known(localGroup, adminRequest, deadline, true);
-                    continue;
-                }
-            }
-            if (Thread.currentThread().isInterrupted()) {
-                throw begun
-                        ? unfinished(localGroup, null)
-                        : new CallInterruptedException("a change of members or leader", null);
-            }
-            parts.environment().park(this, POLL_NANOS);
-        }
-    }
-
-    /**
-     * Waits until this node has applied all committed entries of a group, and returns the applied index. Without the
-     * wait, a stale local configuration could make the request look fulfilled.
-     *
-     * <p>The leader does not answer a node that has been removed from the group, so a removed node cannot catch up. On
-     * a removed node, this method returns normally only if {@code adminRequest} asks for the removal of this node.
-     *
-     * @param begun whether the change may have begun; a failure is then reported with an unknown outcome
-     */
-    private long known(LocalGroup localGroup, AdminRequest adminRequest, long deadline, boolean begun) {
-        long timeoutNanos = parts.config().timing().electionTimeout().toNanos();
-        while (true) {
-            long left = Math.max(0, deadline - parts.environment().nanoTime());
-            try {
-                localGroup.handle().catchUp(Duration.ofNanos(Math.min(left, timeoutNanos)));
-                return localGroup.state().applied();
-            } catch (CallInterruptedException e) {
-                throw begun ? unfinished(localGroup, null) : e;
-            } catch (NoQuorumException | ReadTimeoutException e) {
-                if (hasRemovedSelf(localGroup, adminRequest)) {
-                    return localGroup.state().applied();
-                }
-                left = parts.isAbandoned(localGroup) ? 0 : left;
-                if (begun && (left <= timeoutNanos || hasLeft(localGroup))) {
-                    throw unfinished(localGroup, null);
-                }
-                if (hasLeft(localGroup)) {
-                    throw new MembershipException(
-                            MembershipException.Reason.IMPOSSIBLE,
-                            "node '" + parts.config().node().id() + "' is no longer a member: call a member instead");
-                }
-                if (left <= timeoutNanos) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private boolean hasLeft(LocalGroup localGroup) {
-        Membership members = localGroup.driver().snapshot().status().committed();
-        return !members.members().isEmpty()
-                && members.member(NodeKey.of(parts.config().node().id())) == null;
-    }
-
-    /** Returns whether the request removes this node and the removal is complete. */
-    private boolean hasRemovedSelf(LocalGroup localGroup, AdminRequest adminRequest) {
-        MemberChange own = MemberChange.remove(parts.config().node().id());
-        return adminRequest.changes().contains(own) && hasLeft(localGroup);
-    }
-
-    private static boolean isFulfilled(Status seen, long known, Predicate<Status> fulfilled) {
-        return seen.applied() >= known && fulfilled.test(seen);
-    }
-
-    private static MembershipException unfinished(LocalGroup localGroup, @Nullable MusterException refusal) {
-        return new MembershipException(
-                MembershipException.Reason.UNFINISHED,
-                "the change may have begun and has not completed; the members are "
-                        + MemberInfo.names(
-                                localGroup.driver().snapshot().status().membership())
-                        + "; repeat the call to complete it"
-                        + (refusal == null ? "" : ". The last answer was: " + refusal.getMessage()));
-    }
-
-    private Reply ask(LocalGroup localGroup, AdminRequest adminRequest, long nanos) {
-        CallFuture<Boolean> begun = new CallFuture<>(parts.environment());
-        MembershipCoordinator.Answer answer = refusal -> {
-            if (refusal == null) {
-                begun.settle(true);
-            } else {
-                begun.settleFailure(refusal);
-            }
-        };
-        if (parts.health().failure() != null
-                || !loop.offer(new Request.Run(() -> localGroup.driver().ask(adminRequest, answer)))) {
-            return new Reply(true, parts.health().refusal(null));
-        }
-        try {
-            long timeoutNanos = parts.config().timing().electionTimeout().toNanos();
-            begun.get(Math.min(nanos, timeoutNanos), TimeUnit.NANOSECONDS);
-            return new Reply(true, null);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof MembershipException lost
-                    && lost.reason() == MembershipException.Reason.UNFINISHED) {
-                return NO_REPLY;
-            }
-            return new Reply(
-                    true,
-                    e.getCause() instanceof MusterException refusal
-                            ? refusal
-                            : new NoQuorumException(String.valueOf(e.getCause()), Duration.ZERO, null));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return NO_REPLY;
-        } catch (TimeoutException e) {
-            return NO_REPLY;
-        }
+        members.stepDown(group, timeout);
     }
 }

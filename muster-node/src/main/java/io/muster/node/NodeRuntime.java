@@ -85,9 +85,10 @@ final class NodeRuntime implements RunningNode {
         WritePauses pauses = new WritePauses(parts, loop);
         new SnapshotLender(parts, loop, host, pauses).serve(requests);
         RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
-        this.administration =
-                new Administrator(parts, loop, new ShardMover(parts, loop, directory), snapshots, adoption);
-        this.temporaryMembers = new TemporaryMembers(parts, requests, host, administration::removeTemporary);
+        ShardMover mover = new ShardMover(parts, loop, directory);
+        MembershipRequests members = new MembershipRequests(parts, loop, mover);
+        this.administration = new Administrator(parts, loop, mover, members, snapshots, adoption);
+        this.temporaryMembers = new TemporaryMembers(parts, requests, host, members::removeTemporary);
         temporaryMembers.start();
         this.health = parts.health();
         parts.events().describe(id(), List.copyOf(parts.table().staticGroups().keySet()));

@@ -8,11 +8,8 @@ import io.muster.discovery.Discovery;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.NodeStorage;
 import io.muster.node.storage.OfflineDataDirectory;
-import io.muster.raft.Message;
-import io.muster.transport.DisconnectReason;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
-import io.muster.wire.Call;
 import io.muster.wire.ClusterId;
 import io.muster.wire.Hello;
 import java.lang.System.Logger;
@@ -137,16 +134,4 @@ public final class AutoRepair implements StartupPhase {
                     .toList();
         }
     }
-
-    @Override
-    public void onMessage(Message message) {}
-
-    @Override
-    public void onCall(long peer, Call call) {}
-
-    @Override
-    public void onConnected(long peer) {}
-
-    @Override
-    public void onDisconnected(long peer, DisconnectReason reason) {}
 }

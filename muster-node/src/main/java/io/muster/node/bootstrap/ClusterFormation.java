@@ -4,11 +4,8 @@ import io.muster.MusterConfig;
 import io.muster.discovery.Discovery;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
-import io.muster.raft.Message;
-import io.muster.transport.DisconnectReason;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
-import io.muster.wire.Call;
 import io.muster.wire.ClusterId;
 import io.muster.wire.Hello;
 import java.time.Duration;
@@ -269,16 +266,4 @@ public final class ClusterFormation implements StartupPhase {
             member |= who.info().knowsPeer();
         }
     }
-
-    @Override
-    public void onMessage(Message message) {}
-
-    @Override
-    public void onCall(long peer, Call call) {}
-
-    @Override
-    public void onConnected(long peer) {}
-
-    @Override
-    public void onDisconnected(long peer, DisconnectReason reason) {}
 }

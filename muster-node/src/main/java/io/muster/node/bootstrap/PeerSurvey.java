@@ -2,12 +2,10 @@ package io.muster.node.bootstrap;
 
 import io.muster.MusterConfig;
 import io.muster.node.env.NodeEnvironment;
-import io.muster.raft.Message;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.NioTransport;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Transport;
-import io.muster.wire.Call;
 import io.muster.wire.ClusterId;
 import io.muster.wire.Hello;
 import java.util.ArrayList;
@@ -18,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Asks the configured peers once for their cluster, before this node listens on its port. */
-public final class PeerSurvey implements Transport.Receiver {
+public final class PeerSurvey implements ProbeReceiver {
     private static final long POLL_NANOS = 1_000_000;
 
     private final Map<String, ClusterId> clusters = new TreeMap<>();
@@ -76,16 +74,4 @@ public final class PeerSurvey implements Transport.Receiver {
             clusters.put(who.nodeId(), who.cluster());
         }
     }
-
-    @Override
-    public void onMessage(Message message) {}
-
-    @Override
-    public void onCall(long peer, Call call) {}
-
-    @Override
-    public void onConnected(long peer) {}
-
-    @Override
-    public void onDisconnected(long peer, DisconnectReason reason) {}
 }

@@ -1,11 +1,10 @@
 package io.muster.node.bootstrap;
 
 import io.muster.node.storage.NodeStorage;
-import io.muster.transport.Transport;
 import java.util.Optional;
 
 /** A phase of startup in which a node waits for answers from its peers before it opens its log. Not thread-safe. */
-public sealed interface StartupPhase extends Transport.Receiver permits ClusterFormation, RestoreFormation, AutoRepair {
+public sealed interface StartupPhase extends ProbeReceiver permits ClusterFormation, RestoreFormation, AutoRepair {
     /**
      * Checks whether the peers' answers allow this node to bootstrap or join a cluster, and asks the peers again when
      * that is due.
