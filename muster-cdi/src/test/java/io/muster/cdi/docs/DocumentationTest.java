@@ -34,6 +34,9 @@ class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
     private static final Pattern FENCED = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
+    private static final Pattern EXAMPLE = Pattern.compile("^(```\\w| {4}\\S)", Pattern.MULTILINE);
+    private static final Pattern JAVA_LINE = Pattern.compile("(?m)^ {4,}(@[A-Z].*|[^\"{ ].*[;{](\\s*//.*)?)$");
+    private static final int INTRODUCTION_WORDS_MAX = 40;
     private static final String MANUAL = "src/site/markdown";
 
     /** A code block as a source file. */
@@ -77,6 +80,36 @@ class DocumentationTest {
         boolean compiled =
                 compiler.getTask(messages, null, null, options, null, units).call();
         assertTrue(compiled, () -> page + " does not compile:\n" + messages + "\n" + code);
+    }
+
+    /** Only a block that is marked as Java is compiled, and so must show its imports. */
+    @Test
+    void everyJavaExampleIsInAJavaBlock() throws IOException {
+        List<String> unchecked = new ArrayList<>();
+        for (Path page : pages()) {
+            String rest = BLOCK.matcher(Files.readString(page)).replaceAll("");
+            JAVA_LINE.matcher(rest).results().forEach(line -> unchecked.add(page.getFileName() + ":" + line.group()));
+        }
+        assertEquals(List.of(), unchecked);
+    }
+
+    @Test
+    void theFrontPagesAndEveryGuideOpenWithAnExample() throws IOException {
+        Path index = ROOT.resolve(MANUAL).resolve("index.md");
+        String guides = Files.readString(index).split("## Guides", -1)[1].split("\n## ", -1)[0];
+        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), index));
+        LINK.matcher(guides).results().forEach(link -> pages.add(index.resolveSibling(link.group(1))));
+        assertTrue(pages.size() > 20, pages::toString);
+        List<Path> late = new ArrayList<>();
+        for (Path page : pages) {
+            String text = Files.readString(page);
+            String introduction = EXAMPLE.split(text.substring(text.indexOf('\n')), 2)[0];
+            if (introduction.strip().split("\\s+", -1).length > INTRODUCTION_WORDS_MAX
+                    || introduction.contains("\n#")) {
+                late.add(page.getFileName());
+            }
+        }
+        assertEquals(List.of(), late);
     }
 
     @Test
