@@ -143,4 +143,9 @@ public final class ObjectState {
             throw new IllegalArgumentException(instance.getClass().getName() + " is not a " + type.getName());
         }
     }
+
+    /** {@return the subclasses of declared classes that a snapshot of this state has stored or restored} */
+    public Set<Class<?>> storedSubclasses() {
+        return subclasses.stored();
+    }
 }

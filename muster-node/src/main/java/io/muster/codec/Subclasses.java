@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -93,6 +94,11 @@ final class Subclasses {
         }
         restored = true;
         return of(type);
+    }
+
+    /** Returns the subclasses that a snapshot has stored or restored. */
+    synchronized Set<Class<?>> stored() {
+        return Set.copyOf(known.keySet());
     }
 
     /** Returns whether a snapshot has held a subclass, which shows that all members could restore one. */

@@ -148,7 +148,12 @@ public final class MusterLifecycle {
         running = new Running(
                 node,
                 new CallRouter(
-                        this, node, plain, machines, deployment.config().calls(), ReadAnalysis.threadBoundReads()));
+                        this,
+                        node,
+                        plain,
+                        machines,
+                        deployment.config().calls(),
+                        ReadAnalysis.threadBoundReads(container)));
         phase = ClusterStatus.Phase.RUNNING;
         // Only the first listener gets the events since the start, and the services listen too.
         ClassLoader application = Thread.currentThread().getContextClassLoader();

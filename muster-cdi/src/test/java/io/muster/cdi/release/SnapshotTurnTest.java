@@ -15,7 +15,6 @@ import io.muster.cdi.Snapshot;
 import io.muster.cdi.Write;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
-import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.io.OutputStream;
@@ -114,24 +113,6 @@ class SnapshotTurnTest {
         @Read(Consistency.LOCAL)
         public String localNode() {
             return node;
-        }
-
-        /** Stands for a read that fails anywhere but on the node of its caller. */
-        @Read
-        public String callersNode() {
-            if (!node.equals("n1")) {
-                throw new ContextNotActiveException();
-            }
-            return node;
-        }
-
-        @Read
-        public String wrappedNode() {
-            try {
-                return callersNode();
-            } catch (ContextNotActiveException e) {
-                throw new IllegalStateException("no user", e);
-            }
         }
 
         @Read
@@ -346,7 +327,7 @@ class SnapshotTurnTest {
     void aReadOfAThreadLocalRunsOnItsOwnNode() throws Exception {
         duringTheTurnOfNode1(accounts -> {
             TENANT.set("acme");
-            assertEquals("n2", accounts.servingNode());
+            assertEquals("n1", accounts.servingNode());
             assertEquals("acme", accounts.tenant());
             assertEquals("acme", accounts.injectedTenant());
             assertEquals("acme", accounts.suppliedTenant());
@@ -356,8 +337,6 @@ class SnapshotTurnTest {
     @Test
     void aReadThatFailsElsewhereRunsOnItsOwnNode() throws Exception {
         duringTheTurnOfNode1(accounts -> {
-            assertEquals("n1", accounts.callersNode());
-            assertEquals("n1", accounts.wrappedNode());
             IllegalArgumentException thrown = assertThrows(IllegalArgumentException.class, accounts::missing);
             assertTrue(thrown.getCause() instanceof ArithmeticException, "the exception has lost its cause");
         });

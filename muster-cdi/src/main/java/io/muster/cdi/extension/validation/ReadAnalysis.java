@@ -6,6 +6,7 @@ import io.muster.StoredAsJson;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.StateField;
 import io.muster.codec.TypeVariables;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -17,11 +18,13 @@ import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.lang.reflect.WildcardType;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -37,13 +40,15 @@ public final class ReadAnalysis {
     /** The JDK's classes whose instances run no code of the application, or none that affects a result. */
     private static final Pattern VALUES = Pattern.compile("java\\.(lang\\.(String|Boolean|Byte|Character|Short|Integer"
             + "|Long|Float|Double|System\\$Logger)|math\\.\\w+|time\\.(?!Clock|InstantSource)(\\w+|format\\.\\w+)"
-            + "|util\\.(UUID|Currency|Locale|regex\\.Pattern|logging\\.(Logger|Level))|nio\\.charset\\.\\w+)");
+            + "|util\\.(UUID|Currency|Locale|regex\\.Pattern|logging\\.(Logger|Level))"
+            + "|net\\.URI|nio\\.charset\\.\\w+)|org\\.slf4j\\.Logger");
 
     /** The JDK's classes that compute a result from their arguments and contents. */
     private static final Pattern UTILITIES = Pattern.compile("java\\.(lang\\.(Object|Record|Enum|Math|StrictMath|Number"
             + "|StringBuilder|CharSequence|Comparable|Iterable)|util\\.(?!ServiceLoader|Timer|\\w*ResourceBundle)"
             + "((function|stream|regex|concurrent\\.atomic)\\.)?[\\w$]+"
-            + "|util\\.concurrent\\.(Concurrent\\w+|CopyOnWrite\\w+|CompletableFuture|CompletionStage))");
+            + "|util\\.concurrent\\.(Concurrent[\\w$]+|CopyOnWrite\\w+|\\w*Blocking\\w+"
+            + "|CompletableFuture|CompletionStage))");
 
     private static final Set<String> METHODS = Set.of(
             "java.lang.System.arraycopy",
@@ -56,29 +61,59 @@ public final class ReadAnalysis {
 
     private final Class<?> bean;
     private final Collection<String> state;
+    private final Set<Class<?>> subclasses;
     private final WorkflowWalk walk;
     private final Set<Class<?>> data = new HashSet<>();
     private boolean unknown;
 
-    /** @param state the ids of the bean's state fields */
-    ReadAnalysis(Class<?> bean, Collection<String> state) {
+    /**
+     * Creates an analysis for one read.
+     *
+     * @param state the ids of the bean's state fields
+     * @param subclasses classes whose instances the state may hold in place of a declared class
+     */
+    ReadAnalysis(Class<?> bean, Collection<String> state, Set<Class<?>> subclasses) {
         this.bean = bean;
         this.state = state;
+        this.subclasses = subclasses;
         this.walk = new WorkflowWalk((owner, field) -> List.of(), this::inspect, this::follow);
     }
 
     /**
-     * Returns a thread-safe test for reads that may depend on the caller's thread. It analyzes each read once, when it
-     * is first asked.
+     * Returns a thread-safe test for reads that may depend on the caller's thread. It analyzes a read when it is first
+     * asked, and again when a snapshot has held a further subclass.
      */
-    public static BiPredicate<ReplicatedBean<?>, Method> threadBoundReads() {
-        record Read(Class<?> bean, Method method) {}
+    public static BiPredicate<ReplicatedBean<?>, Method> threadBoundReads(BeanContainer container) {
+        record Read(Class<?> bean, Method method, Set<Class<?>> stored) {}
+        InjectedBeans injected = new InjectedBeans(container, List.of());
+        Map<Class<?>, Set<Class<?>>> created = new ConcurrentHashMap<>();
         Map<Read, Boolean> known = new ConcurrentHashMap<>();
-        return (bean, method) -> known.computeIfAbsent(new Read(bean.javaClass(), method), read -> {
-            List<String> state =
-                    bean.state().fields().stream().map(StateField::id).toList();
-            return !new ReadAnalysis(read.bean, state).isSelfContained(method);
-        });
+        return (bean, method) -> known.computeIfAbsent(
+                new Read(bean.javaClass(), method, bean.state().storedSubclasses()), read -> {
+                    List<String> state =
+                            bean.state().fields().stream().map(StateField::id).toList();
+                    Set<Class<?>> subclasses = new HashSet<>(read.stored);
+                    subclasses.addAll(
+                            created.computeIfAbsent(read.bean, type -> createdBy(type, method, injected::of)));
+                    return !new ReadAnalysis(read.bean, state, subclasses).isSelfContained(method);
+                });
+    }
+
+    /** Returns the classes that any code of a bean instantiates. An argument of a write cannot hold a subclass. */
+    static Set<Class<?>> createdBy(Class<?> bean, Method any, BiFunction<Class<?>, Field, List<Class<?>>> injected) {
+        Set<Class<?>> created = new HashSet<>();
+        WorkflowWalk walk = new WorkflowWalk(
+                injected,
+                (method, body, calls) -> calls.stream()
+                        .filter(call -> call.use().name().equals("<init>"))
+                        .forEach(call -> created.add(call.owner())),
+                (call, receiver, target) -> !isMusters(target.getDeclaringClass()));
+        WorkflowWalk.superclasses(bean)
+                .flatMap(at -> Stream.<Executable>concat(
+                        Stream.of(at.getDeclaredConstructors()), Stream.of(at.getDeclaredMethods())))
+                .forEach(walk::enter);
+        walk.from(bean, any);
+        return created;
     }
 
     /** Analyzes a read. An instance serves one call. */
@@ -98,7 +133,16 @@ public final class ReadAnalysis {
         for (WorkflowWalk.Call call : calls) {
             Class<?> owner = call.owner();
             if (isForeign(owner)) {
-                unknown |= !isKnown(owner, call.use().name());
+                // A class literal could supply constants that the analysis has not seen.
+                unknown |= !isKnown(owner, call.use().name())
+                        || (owner == EnumSet.class && call.use().name().matches("allOf|complementOf"));
+            } else if (owner.isEnum()) {
+                unknown |= !isData(owner);
+            } else if (owner.isInterface() && call.use().opcode() == ClassFile.INVOKEDYNAMIC) {
+                // No receiver inherits the lambdas and the static methods of an interface.
+                Stream.of(owner.getDeclaredMethods())
+                        .filter(target -> target.getName().equals(call.use().name()))
+                        .forEach(walk::enter);
             } else if (call.use().name().equals("<init>") && !isMusters(owner)) {
                 addCallbacks(owner);
             }
@@ -112,7 +156,7 @@ public final class ReadAnalysis {
     private boolean follow(WorkflowWalk.Call call, Class<?> receiver, Executable target) {
         Class<?> type = target.getDeclaringClass();
         unknown |= isForeign(type) ? !isKnown(type, target.getName()) : Modifier.isNative(target.getModifiers());
-        return !unknown && !isMusters(type);
+        return !unknown && !isMusters(type) && !isValue(type);
     }
 
     private static boolean isKnown(Class<?> foreign, String method) {
@@ -124,8 +168,8 @@ public final class ReadAnalysis {
     }
 
     private boolean isKnown(Field field) {
-        if (isValue(field.getType())) {
-            return true;
+        if (field.getType().getSimpleName().equals("Logger")) {
+            return isValue(field.getType());
         }
         if (!field.getDeclaringClass().isAssignableFrom(bean)) {
             // The object is data, whose stored fields are checked, or the read has created it.
@@ -138,7 +182,8 @@ public final class ReadAnalysis {
 
     private boolean isConstant(Field field) {
         Class<?> type = field.getType().isArray() ? field.getType().componentType() : field.getType();
-        return isValue(type) || (type.isEnum() && isData(type));
+        boolean ofJdk = isForeign(field.getDeclaringClass()) && isValue(field.getDeclaringClass());
+        return Modifier.isFinal(field.getModifiers()) && (ofJdk || isValue(type) || (type.isEnum() && isData(type)));
     }
 
     private boolean isBeanData(Type type) {
@@ -168,6 +213,7 @@ public final class ReadAnalysis {
         if (isForeign(type) || isMusters(type)) {
             return Collection.class.isAssignableFrom(type)
                     || Map.class.isAssignableFrom(type)
+                    || type == Map.Entry.class
                     || (type != Object.class && !Modifier.isAbstract(type.getModifiers()) && isKnown(type, ""));
         }
         if (!hasDeclaredClasses(type) || (Modifier.isAbstract(type.getModifiers()) && !type.isSealed())) {
@@ -184,14 +230,19 @@ public final class ReadAnalysis {
                         .allMatch(field -> Enum.class.isAssignableFrom(type)
                                 ? isConstant(field)
                                 : hasDeclaredClasses(field) && isData(variables.resolve(field.getGenericType())))
-                && (!type.isSealed() || Stream.of(type.getPermittedSubclasses()).allMatch(this::addData));
+                && (type.isSealed()
+                                ? Stream.of(type.getPermittedSubclasses())
+                                : subclasses.stream().filter(type::isAssignableFrom))
+                        .allMatch(this::addData);
     }
 
     /** Visits the methods of a class that the JDK can call, such as {@code toString} and {@code compareTo}. */
     private void addCallbacks(Class<?> type) {
         walk.addReceiver(type);
         for (Method method : type.getMethods()) {
-            if (!isMusters(method.getDeclaringClass()) && overridesForeign(type, method)) {
+            if (!isMusters(method.getDeclaringClass())
+                    && !method.getName().equals("close")
+                    && overridesForeign(type, method)) {
                 walk.enter(method);
             }
         }

@@ -7,6 +7,7 @@ import io.muster.ObjectGraph;
 import jakarta.enterprise.inject.spi.CDI;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
+import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,12 +26,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The reads whose names start with "portable" may run on another replica. Those with "bound" may not. */
 class ReadAnalysisTest {
     private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "default");
-    private static final List<String> STATE = Stream.of("accounts", "large", "prices", "shapes", "plain", "graph")
+    private static final List<String> STATE = Stream.of(
+                    "accounts", "large", "prices", "shapes", "plain", "graph", "members", "index")
             .map(field -> "Bank." + field)
             .toList();
 
     interface Constants {
         Supplier<String> SUPPLIER = TENANT::get;
+
+        default List<String> own(List<String> ids) {
+            return ids.stream().filter(id -> id.equals(TENANT.get())).toList();
+        }
     }
 
     enum Kind {
@@ -50,10 +58,14 @@ class ReadAnalysisTest {
     record Page<T>(List<T> rows, Optional<Instant> at) {}
 
     static class Account {
-        BigDecimal balance = BigDecimal.ZERO;
+        private BigDecimal balance = BigDecimal.ZERO;
         Kind kind = Kind.OPEN;
         Page<String> notes;
         transient Supplier<String> cached;
+
+        BigDecimal getBalance() {
+            return balance;
+        }
     }
 
     record Price(long cents) {
@@ -89,7 +101,28 @@ class ReadAnalysisTest {
         }
     }
 
+    static class Member {
+        String name = "";
+
+        String label() {
+            return name;
+        }
+    }
+
+    static class Guest extends Member {
+        @Override
+        String label() {
+            return TENANT.get();
+        }
+    }
+
     static class Bank implements Constants {
+        static String lastTenant = "";
+
+        final List<Member> members = new ArrayList<>();
+        final ConcurrentHashMap<String, URI> index = new ConcurrentHashMap<>();
+        transient long hits;
+
         static final BigDecimal FEE = BigDecimal.ONE;
         static Map<String, String> context = new HashMap<>();
 
@@ -107,7 +140,7 @@ class ReadAnalysisTest {
         BigDecimal portableLookup(String id) {
             return Optional.ofNullable(accounts.get(id))
                     .orElseThrow(() -> new IllegalArgumentException("no account " + id))
-                    .balance
+                    .getBalance()
                     .subtract(FEE);
         }
 
@@ -129,6 +162,34 @@ class ReadAnalysisTest {
 
         int portableSealedType() {
             return plain.stream().mapToInt(Plain::size).sum();
+        }
+
+        List<String> portableKeySet() {
+            return index.keySet().stream().sorted(String.CASE_INSENSITIVE_ORDER).toList();
+        }
+
+        void invite() {
+            members.add(new Guest());
+        }
+
+        String boundBySubclass() {
+            return members.getFirst().label();
+        }
+
+        List<String> boundByLambdaOfInterface(List<String> ids) {
+            return own(ids);
+        }
+
+        String boundByEnumName(String name) {
+            return Source.valueOf(name).tenant();
+        }
+
+        long boundByTransientValue() {
+            return hits;
+        }
+
+        String boundByStaticVariable() {
+            return lastTenant;
         }
 
         String boundDirectly() {
@@ -193,14 +254,16 @@ class ReadAnalysisTest {
     }
 
     static Stream<Method> reads() {
-        return Stream.of(Bank.class.getDeclaredMethods()).filter(method -> !method.isSynthetic());
+        return Stream.of(Bank.class.getDeclaredMethods())
+                .filter(method -> method.getName().matches("(portable|bound).*"));
     }
 
     @ParameterizedTest
     @MethodSource("reads")
     void onlyAReadOfArgumentsStateAndConstantsIsSelfContained(Method read) {
 
-        ReadAnalysis analysis = new ReadAnalysis(Bank.class, STATE);
+        Set<Class<?>> created = ReadAnalysis.createdBy(Bank.class, read, (bean, field) -> List.of());
+        ReadAnalysis analysis = new ReadAnalysis(Bank.class, STATE, created);
         assertEquals(read.getName().startsWith("portable"), analysis.isSelfContained(read), read.getName());
     }
 }
