@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,9 +37,11 @@ class DivergenceTest {
         final Map<String, Integer> counts = new TreeMap<>();
         transient volatile int bias;
         transient volatile boolean hidden;
+        transient volatile long lastIndex;
 
         @Override
         public Integer apply(Add add, ApplyContext context) {
+            lastIndex = context.index();
             int count = counts.merge(add.key() + add.padding(), 1 + bias, Integer::sum);
             return hidden ? 0 : count;
         }
@@ -109,8 +112,10 @@ class DivergenceTest {
     }
 
     private long converged() {
-        long index = Arrays.stream(nodes)
-                .mapToLong(node -> node.status().appliedIndex())
+        // The status of every node can trail a write that has returned.
+        long index = LongStream.concat(
+                        Arrays.stream(nodes).mapToLong(node -> node.status().appliedIndex()),
+                        Arrays.stream(machines).mapToLong(machine -> machine.lastIndex))
                 .max()
                 .orElseThrow();
         Await.until("all have applied " + index, () -> Arrays.stream(nodes)
