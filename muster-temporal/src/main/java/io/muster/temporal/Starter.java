@@ -6,7 +6,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.Refusals;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
@@ -25,7 +24,7 @@ import java.util.UUID;
 record Starter(Host host, Server server, Executions executions) {
     /** Returns the form in which a run remembers an idempotency key. */
     static String hash(String idempotencyKey) {
-        return HexFormat.of().formatHex(Payloads.sha256(idempotencyKey.getBytes(StandardCharsets.UTF_8)), 0, 16);
+        return HexFormat.of().formatHex(Bytes.sha256(idempotencyKey.getBytes(StandardCharsets.UTF_8)), 0, 16);
     }
 
     /** Starts an execution, or finds the one that keeps it from starting. It sends no signal to that one. */
@@ -101,7 +100,7 @@ record Starter(Host host, Server server, Executions executions) {
 
     private static Stored.Origin origin(int version, Bytes input, Stored.Given given) {
         return new Stored.Origin(
-                UUID.randomUUID().toString(), 0, version, Bytes.of(Payloads.sha256(input.array())), 0, given.stored());
+                UUID.randomUUID().toString(), 0, version, Bytes.of(Bytes.sha256(input.array())), 0, given.stored());
     }
 
     /** Returns false if the name is taken. */

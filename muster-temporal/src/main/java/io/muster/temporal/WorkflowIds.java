@@ -1,7 +1,7 @@
 package io.muster.temporal;
 
+import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.internal.Pages;
-import io.muster.service.workflow.internal.Payloads;
 import io.temporal.api.workflow.v1.WorkflowExecutionInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -43,7 +43,7 @@ final class WorkflowIds {
             end--;
         }
         return new String(bytes, 0, end, StandardCharsets.UTF_8) + "#"
-                + HexFormat.of().formatHex(Payloads.sha256(bytes));
+                + HexFormat.of().formatHex(Bytes.sha256(bytes));
     }
 
     /** Splits a name. The name of a workflow has no slash. */

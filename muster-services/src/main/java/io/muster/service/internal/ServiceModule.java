@@ -9,8 +9,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** The groups and drivers of one service, for one start of a node. */
 public interface ServiceModule {
-    /** Returns the handler of each group by name, in a stable order. */
-    Map<String, CommandHandler> handlers();
+    /** Returns the handler of each group by name, in a stable order. Not every service has a group of its own. */
+    default Map<String, CommandHandler> handlers() {
+        return Map.of();
+    }
 
     /** Starts the drivers without waiting for a leader. */
     void start(MusterNode node);

@@ -1,6 +1,7 @@
 package io.muster.service.job;
 
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.internal.WorkflowType;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Jobs {
     /** What the name of a job's workflow begins with, in searches and in the management API. */
-    String PREFIX = "job:";
+    String PREFIX = WorkflowType.JOB_PREFIX;
 
     /**
      * {@return the job that a method is declared as}

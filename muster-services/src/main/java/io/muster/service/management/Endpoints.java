@@ -7,7 +7,6 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
-import io.muster.service.management.internal.ManagementApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -134,7 +133,7 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
                         http.send(request(address, call), HttpResponse.BodyHandlers.ofInputStream());
                 InputStream body = new TimedInput(response.body(), timeout.plus(MARGIN));
                 if (response.statusCode() == 200) {
-                    response.headers().firstValue(ManagementApi.MINORITY).ifPresent(this::warnOfMinority);
+                    response.headers().firstValue(MINORITY).ifPresent(this::warnOfMinority);
                     return body;
                 }
                 refused = refusal(address, response.statusCode(), text(body), method);

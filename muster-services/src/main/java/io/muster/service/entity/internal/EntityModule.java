@@ -18,7 +18,6 @@ import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardModule;
-import io.muster.spi.CommandHandler;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,11 +43,6 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         this.contexts = contexts;
         this.shards = shards;
         this.sql = sql;
-    }
-
-    @Override
-    public Map<String, CommandHandler> handlers() {
-        return Map.of();
     }
 
     @Override

@@ -12,12 +12,11 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -156,14 +155,8 @@ final class StoredClient {
 
     /** A key belongs to its entity; otherwise a conflict would depend on which entities share a shard. */
     private static String scoped(Address address, String key) {
-        try {
-            byte[] text = (address.type() + '\0' + address.id() + '\0' + key).getBytes(StandardCharsets.UTF_8);
-            return Base64.getEncoder()
-                    .encodeToString(
-                            Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(text), 18));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
-        }
+        byte[] text = (address.type() + '\0' + address.id() + '\0' + key).getBytes(StandardCharsets.UTF_8);
+        return Base64.getEncoder().encodeToString(Arrays.copyOf(Bytes.sha256(text), 18));
     }
 
     /** The call is stored, so no failure to hear of it may be reported as definite. */

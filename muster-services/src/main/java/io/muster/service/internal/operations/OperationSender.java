@@ -4,6 +4,9 @@ import java.util.List;
 
 /** Sends requests to the management API. */
 public interface OperationSender {
+    /** The response header in which a node names itself if it reaches no majority of the voters. */
+    String MINORITY = "Muster-Minority";
+
     /** Sends a request, and returns the elements of its response. */
     <T> List<T> list(Class<T> type, Operation.Call call);
 

@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.auth.JwtVerifier;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.operations.Operation;
@@ -11,7 +12,6 @@ import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemSource;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,11 +97,7 @@ final class Access implements ProblemSource {
 
     /** Digests have one length, so the time of a comparison tells nothing about a token. */
     static byte[] digest(String token) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Bytes.sha256(token.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the position of a token from 1, or 0. */

@@ -2,12 +2,12 @@ package io.muster.service.management.internal;
 
 import io.muster.service.Services;
 import io.muster.service.internal.problems.Causes;
+import io.muster.service.work.internal.WorkflowModule;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.SearchPages;
-import io.muster.service.workflow.internal.journal.WorkflowModule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -7,6 +7,7 @@ import io.muster.MemberChange;
 import io.muster.MusterNode;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.BackupDownload;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.NodeLoad;
@@ -104,7 +105,16 @@ final class ClusterRoutes {
                 Route.of(
                         Operation.BACKUP,
                         byte[].class,
-                        in -> BackupDownload.start(services, in.text("description"), in.timeout(), backingUp)));
+                        in -> backup(node, in.text("description"), in.timeout(), backingUp)));
+    }
+
+    static ApiResponse backup(MusterNode node, String description, Duration timeout, AtomicBoolean busy) {
+        if (!busy.compareAndSet(false, true)) {
+            throw new Rejection(429, "this node is already sending a backup: wait for its end, or ask another node");
+        }
+        BackupDownload download = BackupDownload.start(node, description, timeout, () -> busy.set(false));
+        return ApiResponse.of(200, "application/octet-stream", download::send)
+                .with("Content-Disposition", "attachment; filename=\"muster.backup\"");
     }
 
     private NodeInfo info(Arguments in) {

@@ -11,6 +11,7 @@ import io.muster.service.Services;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.management.ManagementEvent;
@@ -34,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the requests below {@code /muster}: it authorizes, limits, routes and audits them. Thread-safe. */
 public final class ManagementApi {
-    /** The response header in which a node names itself if it reaches no majority of the voters. */
-    public static final String MINORITY = "Muster-Minority";
 
     private static final Logger AUDIT = System.getLogger("io.muster.audit");
     private static final Set<String> SCRIPTS = Set.of(
@@ -200,7 +199,9 @@ public final class ManagementApi {
     }
 
     private ApiResponse markMinority(ApiResponse response) {
-        return node.glance(node.groups().getFirst()).inMinority() ? response.with(MINORITY, node.id()) : response;
+        return node.glance(node.groups().getFirst()).inMinority()
+                ? response.with(OperationSender.MINORITY, node.id())
+                : response;
     }
 
     private static ApiResponse.Failure failure(RuntimeException e) {

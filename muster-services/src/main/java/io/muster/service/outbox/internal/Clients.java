@@ -2,7 +2,7 @@ package io.muster.service.outbox.internal;
 
 import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.topic.internal.TopicModule;
-import io.muster.service.workflow.internal.journal.WorkflowModule;
+import io.muster.service.work.internal.WorkflowModule;
 import java.util.function.Supplier;
 
 /**

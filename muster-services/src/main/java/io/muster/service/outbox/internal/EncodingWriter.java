@@ -9,12 +9,12 @@ import io.muster.service.job.JobMethod;
 import io.muster.service.job.JobType;
 import io.muster.service.outbox.OutboxWriter;
 import io.muster.service.topic.DurableTopic;
+import io.muster.service.work.internal.WorkflowModule;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.internal.Starts;
 import io.muster.service.workflow.internal.WorkflowType;
-import io.muster.service.workflow.internal.journal.WorkflowModule;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link OutboxWriter}: it checks and encodes each call on the caller's thread, without a quorum. */

@@ -18,11 +18,9 @@ import io.muster.service.outbox.Outbox;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.SingletonContext;
 import io.muster.service.sharding.internal.ShardModule;
-import io.muster.spi.CommandHandler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -79,11 +77,6 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         this.shards = shards;
         this.singletons = singletons;
         this.stalls = stalls;
-    }
-
-    @Override
-    public Map<String, CommandHandler> handlers() {
-        return Map.of();
     }
 
     @Override

@@ -112,11 +112,6 @@ public final class QueueClient implements Queues {
         rooms.put(queue, new Room(new AtomicLong(left < 10_000 ? 0 : left / 100), Waits.deadline(host, Driver.IDLE)));
     }
 
-    /** Throws {@link ServiceException} unless a queue is declared. */
-    public void checkDeclared(String queue) {
-        require(queue);
-    }
-
     private QueueState.Settings require(String queue) {
         QueueState.Settings settings = settings(queue);
         if (settings == null) {

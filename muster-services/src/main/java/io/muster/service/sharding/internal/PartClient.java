@@ -192,16 +192,6 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.peek(shard, state -> query.applyAsLong(state.logic(part)), 0L);
     }
 
-    /**
-     * Waits until a local query returns a value, and returns empty at the limit. The query runs at once, after each
-     * {@link PartContext#wakeCallers} with an equal key, and every second.
-     */
-    public <T> Optional<T> await(ShardId shard, Object key, Duration limit, Function<P, @Nullable T> query)
-            throws InterruptedException {
-        return shards.<T>await(
-                shard, new ShardState.ForCallers(part.name(), key), limit, state -> query.apply(state.logic(part)));
-    }
-
     /** Returns the record of deleted executions. */
     public DeletionMarks deletions() {
         return shards.deletions();

@@ -45,11 +45,11 @@ public final class BulkActions {
                     refused++;
                 } else if (dryRun) {
                     if (action == WorkflowSearch.Action.RETRY) {
-                        var unused = engine.previewRetry(info.type(), info.key(), -1, false);
+                        var unused = engine.execution(info.type(), info.key()).previewRetry(-1, false);
                     }
                     examples.add(info.type() + "/" + info.key());
                 } else {
-                    apply(engine, action, info, search);
+                    apply(engine.execution(info.type(), info.key()), action, info, search);
                 }
             } catch (ServiceException e) {
                 if (!REFUSALS.contains(e.reason())) {
@@ -86,11 +86,11 @@ public final class BulkActions {
     }
 
     private static void apply(
-            WorkflowEngine engine, WorkflowSearch.Action action, WorkflowInfo info, WorkflowSearch search) {
+            StoredExecution execution, WorkflowSearch.Action action, WorkflowInfo info, WorkflowSearch search) {
         switch (action) {
-            case RETRY -> engine.retry(info.type(), info.key(), -1, false);
-            case CANCEL -> engine.cancelOnce(info, search);
-            case TERMINATE -> engine.terminate(info.type(), info.key(), "terminated with all that a search had found");
+            case RETRY -> execution.retry(-1, false);
+            case CANCEL -> execution.cancelOnce(info, search);
+            case TERMINATE -> execution.terminate("terminated with all that a search had found");
         }
     }
 }

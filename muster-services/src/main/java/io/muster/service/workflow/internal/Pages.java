@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The order and the cursors of lists, which are the same in all engines so that their pages can be merged. */
@@ -32,9 +33,7 @@ public final class Pages {
         if (cursor.isEmpty()) {
             return new Position("", "");
         }
-        String[] parts = cursor.matches("[\\w-]+") && cursor.length() % 4 != 1
-                ? new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8).split("\0", -1)
-                : new String[0];
+        String[] parts = partsOf(cursor);
         if (parts.length != 2) {
             throw new IllegalArgumentException("'" + Names.shown(cursor, 40)
                     + "' is not a cursor: pass that of the previous page, or none for the first");
@@ -47,11 +46,21 @@ public final class Pages {
         List<WorkflowInfo> found = executions
                 .sorted(Comparator.comparing(WorkflowInfo::type).thenComparing(WorkflowInfo::key))
                 .toList();
+        return cut(found, limit, more, last -> last.type() + '\0' + last.key());
+    }
+
+    /** Returns no parts if the text is no cursor. */
+    static String[] partsOf(String cursor) {
+        return cursor.matches("[\\w-]+") && cursor.length() % 4 != 1
+                ? new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8).split("\0", -1)
+                : new String[0];
+    }
+
+    static WorkflowPage cut(List<WorkflowInfo> found, int limit, boolean more, Function<WorkflowInfo, String> place) {
         if (found.size() < limit || (found.size() == limit && !more)) {
             return new WorkflowPage(found, "");
         }
-        WorkflowInfo last = found.get(limit - 1);
-        byte[] cursor = (last.type() + '\0' + last.key()).getBytes(StandardCharsets.UTF_8);
+        byte[] cursor = place.apply(found.get(limit - 1)).getBytes(StandardCharsets.UTF_8);
         return new WorkflowPage(
                 found.subList(0, limit), Base64.getUrlEncoder().withoutPadding().encodeToString(cursor));
     }

@@ -263,9 +263,4 @@ public final class Payloads {
         ByteBuffer.wrap(bytes.array()).asIntBuffer().get(slots);
         return slots;
     }
-
-    /** Returns the SHA-256 of some bytes. */
-    public static byte[] sha256(byte[] bytes) {
-        return Bytes.sha256(bytes);
-    }
 }

@@ -1,10 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
-import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
@@ -16,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Sends each call to the engine that has the execution. It asks the built-in engine first. */
 final class RoutedEngine implements WorkflowEngine {
@@ -30,8 +26,9 @@ final class RoutedEngine implements WorkflowEngine {
         this.startsOutside = startsOutside;
     }
 
-    private WorkflowEngine of(String type, String key) {
-        return builtIn.find(type, key).isPresent() ? builtIn : external;
+    @Override
+    public StoredExecution execution(String type, String key) {
+        return (builtIn.find(type, key).isPresent() ? builtIn : external).execution(type, key);
     }
 
     @Override
@@ -67,43 +64,8 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
-    public Optional<Started> started(String type, String key) {
-        return of(type, key).started(type, key);
-    }
-
-    @Override
     public Optional<Snapshot> find(String type, String key) {
         return builtIn.find(type, key).or(() -> external.find(type, key));
-    }
-
-    @Override
-    public Snapshot await(String type, String key, Duration limit) throws InterruptedException {
-        return of(type, key).await(type, key, limit);
-    }
-
-    @Override
-    public List<HistoryEntry> history(String type, String key) {
-        return of(type, key).history(type, key);
-    }
-
-    @Override
-    public void signal(String type, String key, String name, Bytes value, @Nullable String idempotencyKey) {
-        of(type, key).signal(type, key, name, value, idempotencyKey);
-    }
-
-    @Override
-    public void cancel(String type, String key) {
-        of(type, key).cancel(type, key);
-    }
-
-    @Override
-    public void terminate(String type, String key, String reason) {
-        of(type, key).terminate(type, key, reason);
-    }
-
-    @Override
-    public void resume(String type, String key) {
-        of(type, key).resume(type, key);
     }
 
     @Override
@@ -131,58 +93,6 @@ final class RoutedEngine implements WorkflowEngine {
     public List<WorkflowSearch.Count> counts() {
         return Stream.concat(builtIn.counts().stream(), external.counts().stream())
                 .toList();
-    }
-
-    @Override
-    public WorkflowDetails details(String type, String key) {
-        return of(type, key).details(type, key);
-    }
-
-    @Override
-    public List<String> sensitiveFields(String type, String key) {
-        return of(type, key).sensitiveFields(type, key);
-    }
-
-    @Override
-    public void retry(String type, String key, int slot, boolean anew) {
-        of(type, key).retry(type, key, slot, anew);
-    }
-
-    @Override
-    public List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
-        return of(type, key).previewRetry(type, key, slot, anew);
-    }
-
-    @Override
-    public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
-        of(info.type(), info.key()).cancelOnce(info, search);
-    }
-
-    @Override
-    public void restart(String type, String key) {
-        of(type, key).restart(type, key);
-    }
-
-    @Override
-    public void delete(String type, String key) {
-        of(type, key).delete(type, key);
-    }
-
-    @Override
-    public Published published(String type, String key, String name, @Nullable Bytes known, Duration limit)
-            throws InterruptedException {
-        return of(type, key).published(type, key, name, known, limit);
-    }
-
-    @Override
-    public @Nullable Answer request(String type, String key, Message request, Duration limit)
-            throws InterruptedException {
-        return of(type, key).request(type, key, request, limit);
-    }
-
-    @Override
-    public String export(String type, String key) {
-        return of(type, key).export(type, key);
     }
 
     @Override

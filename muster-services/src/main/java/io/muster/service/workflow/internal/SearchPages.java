@@ -4,11 +4,8 @@ import io.muster.service.internal.Names;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowSearch;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +56,7 @@ public final class SearchPages {
         if (cursor.isEmpty()) {
             return first;
         }
-        String[] parts = cursor.matches("[\\w-]+") && cursor.length() % 4 != 1
-                ? new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8).split("\0", -1)
-                : new String[0];
+        String[] parts = Pages.partsOf(cursor);
         if (parts.length != 3 || !parts[0].matches("\\d{1,18}")) {
             throw new IllegalArgumentException("'" + Names.shown(cursor, 40)
                     + "' is not the cursor of a search: pass that of the previous page, or none for the first");
@@ -72,14 +67,10 @@ public final class SearchPages {
 
     /** Returns the first of some executions; {@code more} tells that further ones follow them. */
     public static WorkflowPage first(Stream<WorkflowInfo> executions, int limit, boolean more) {
-        List<WorkflowInfo> found =
-                executions.sorted(Comparator.comparing(Position::of)).toList();
-        if (found.size() < limit || (found.size() == limit && !more)) {
-            return new WorkflowPage(found, "");
-        }
-        Position last = Position.of(found.get(limit - 1));
-        byte[] cursor = (last.started() + "\0" + last.type() + '\0' + last.key()).getBytes(StandardCharsets.UTF_8);
-        return new WorkflowPage(
-                found.subList(0, limit), Base64.getUrlEncoder().withoutPadding().encodeToString(cursor));
+        return Pages.cut(
+                executions.sorted(Comparator.comparing(Position::of)).toList(),
+                limit,
+                more,
+                last -> last.started().toEpochMilli() + "\0" + last.type() + '\0' + last.key());
     }
 }

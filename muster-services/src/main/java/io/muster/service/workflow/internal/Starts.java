@@ -94,7 +94,8 @@ public final class Starts {
 
     /** Engines compare bytes, and those of an equal input change when its class gains a field. */
     private Optional<WorkflowEngine.Launched> sameStart(WorkflowType type, String key, Bytes input) {
-        return engine.started(type.name(), key)
+        return engine.execution(type.name(), key)
+                .started()
                 .filter(first -> type.sameInput(first.input(), input))
                 .map(first -> new WorkflowEngine.Launched(first.runId(), false));
     }

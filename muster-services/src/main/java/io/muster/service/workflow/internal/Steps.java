@@ -122,22 +122,16 @@ public interface Steps {
     void shield();
 
     /** Returns the values of the context carriers at the start of the execution. */
-    default Map<String, String> context() {
-        return Map.of();
-    }
+    Map<String, String> context();
 
     /** Returns whether an earlier replay has already come further than the code is now. */
     boolean replaying();
 
     /** Sets a published value. Every replay repeats the call. */
-    default void publish(String name, Bytes value) {
-        throw Refusals.unsupported("publish");
-    }
+    void publish(String name, Bytes value);
 
     /** Answers a request, unless it has an answer. Every replay repeats the call. */
-    default void answer(String request, WorkflowEngine.Answer answer) {
-        throw Refusals.unsupported("a request");
-    }
+    void answer(String request, WorkflowEngine.Answer answer);
 
     /** Tells that the code adds a compensation of its latest or of its next effect, and returns a number for it. */
     default int compensation(boolean ofNext) {

@@ -3,7 +3,6 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.UntypedJson;
 import io.muster.json.Json;
 import io.muster.service.internal.Bytes;
-import io.muster.service.job.Jobs;
 import io.muster.service.workflow.WorkflowDetails;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -50,7 +49,7 @@ public final class ValueText {
     /** Shows the input of a workflow. */
     public String input(String workflow, @Nullable Bytes bytes) {
         // The input of a job is the argument of the activity that has the same name.
-        if (workflow.startsWith(Jobs.PREFIX) && UntypedJson.masksOnlyArgument(workflow, sensitive)) {
+        if (workflow.startsWith(WorkflowType.JOB_PREFIX) && UntypedJson.masksOnlyArgument(workflow, sensitive)) {
             return firstOf(bytes, () -> MASKED, () -> MASKED);
         }
         WorkflowType type = catalog.workflow(workflow);

@@ -146,12 +146,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return found;
     }
 
-    /** Adds a workflow, or throws {@link IllegalArgumentException} with the remedy. */
-    public void add(Class<?> type, WorkflowOptions options, WorkflowType.Instances instances) {
-        add(type, options, null, instances);
-    }
-
-    /** Like the other {@code add}, with a window for its keys, or with null for the retention. */
+    /** Adds a workflow, or throws {@link IllegalArgumentException}. Without a window, keys last for the retention. */
     public synchronized void add(
             Class<?> type, WorkflowOptions options, @Nullable Duration keyWindow, WorkflowType.Instances instances) {
         checkName("workflow", options.name(), workflows.keySet());

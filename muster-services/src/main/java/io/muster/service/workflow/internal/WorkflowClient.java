@@ -1,23 +1,14 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.CallInterruptedException;
-import io.muster.Host;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.PendingStarts;
-import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
-import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.RequestRefusedException;
-import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowCode;
-import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowExecution;
-import io.muster.service.workflow.WorkflowFailedException;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -26,6 +17,7 @@ import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.ExecutionClient.Handle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -37,7 +29,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Workflows} on an engine: it checks names, and encodes and decodes values. */
@@ -53,7 +44,11 @@ public final class WorkflowClient implements Workflows {
         this.starts = new Starts(catalog, engine);
     }
 
-    private WorkflowEngine engine() {
+    WorkflowCatalog catalog() {
+        return catalog;
+    }
+
+    WorkflowEngine engine() {
         WorkflowThread.forbid("Workflows");
         return engine;
     }
@@ -75,7 +70,7 @@ public final class WorkflowClient implements Workflows {
             WorkflowType type, @Nullable String key, @Nullable Object input, StartOptions options) {
         catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
         String name = key != null ? key : starts.newKey();
-        return new Handle<>(type, name, starts.start(type, name, key == null, input, options));
+        return new Handle<>(this, type, name, starts.start(type, name, key == null, input, options));
     }
 
     @Override
@@ -96,7 +91,7 @@ public final class WorkflowClient implements Workflows {
 
     /** Returns the handle of a workflow or a job, without checking that the execution exists. */
     public <O extends @Nullable Object> WorkflowHandle<O> handle(WorkflowType type, String key) {
-        return new Handle<>(type, key, null);
+        return new Handle<>(this, type, key, null);
     }
 
     /** Returns the starts that need no handle. */
@@ -120,12 +115,15 @@ public final class WorkflowClient implements Workflows {
         Bytes encoded = encodeSignal(signal, value, idempotencyKey);
         var first = new WorkflowEngine.Message(signal, encoded, Objects.requireNonNullElse(idempotencyKey, ""));
         return new Handle<>(
-                workflow, key, target.start(workflow, key, workflow.encodeInput(input), starts.launch(options, first)));
+                this,
+                workflow,
+                key,
+                target.start(workflow, key, workflow.encodeInput(input), starts.launch(options, first)));
     }
 
     /** Sends an encoded signal, once for each idempotency key. */
     public void deliverSignal(String type, String key, String name, Bytes value, String idempotencyKey) {
-        engine().signal(type, key, name, value, idempotencyKey);
+        engine().execution(type, key).signal(name, value, idempotencyKey);
     }
 
     /** Checks and encodes a signal. It needs no quorum. */
@@ -175,18 +173,17 @@ public final class WorkflowClient implements Workflows {
     @Override
     public <I extends @Nullable Object> String keyOf(Class<? extends WorkflowCode<I, ?>> type, I input) {
         return HexFormat.of()
-                .formatHex(
-                        Payloads.sha256(catalog.require(type).encodeInput(input).array()));
+                .formatHex(Bytes.sha256(catalog.require(type).encodeInput(input).array()));
     }
 
     @Override
     public <O extends @Nullable Object> WorkflowHandle<O> handle(Class<? extends WorkflowCode<?, O>> type, String key) {
-        return new Handle<>(catalog.require(type), key, null);
+        return new Handle<>(this, catalog.require(type), key, null);
     }
 
     @Override
     public WorkflowExecution execution(String type, String key) {
-        return new Execution(Names.check("workflow", type), key);
+        return new ExecutionClient(this, Names.check("workflow", type), key);
     }
 
     @Override
@@ -217,281 +214,7 @@ public final class WorkflowClient implements Workflows {
     String requestAsJson(
             String type, String key, String name, Object value, @Nullable String idempotencyKey, Duration limit)
             throws InterruptedException, TimeoutException {
-        Bytes answer = new Execution(type, key).ask(name, value, idempotencyKey, limit);
-        return new ValueText(catalog, engine.sensitiveFields(type, key)).typed(answer);
-    }
-
-    private class Execution implements WorkflowExecution {
-        private final String type;
-        private final String key;
-
-        Execution(String type, String key) {
-            this.type = type;
-            this.key = Names.check("workflow execution", key);
-        }
-
-        @Override
-        public String type() {
-            return type;
-        }
-
-        @Override
-        public String key() {
-            return key;
-        }
-
-        @Override
-        public Optional<WorkflowInfo> find() {
-            return engine().find(type, key).map(WorkflowEngine.Snapshot::info);
-        }
-
-        @Override
-        public WorkflowInfo describe() {
-            return find().orElseThrow(() -> Refusals.unknown(type, key));
-        }
-
-        @Override
-        public List<HistoryEntry> history() {
-            return engine().history(type, key);
-        }
-
-        @Override
-        public WorkflowInfo await(Duration limit) throws InterruptedException {
-            WorkflowEngine target = engine();
-            return startWait()
-                    .run(limit, left -> target.await(type, key, left), StartWait::notYet)
-                    .info();
-        }
-
-        StartWait startWait() {
-            PendingStarts pending = started() ? null : catalog.contexts().pendingStarts();
-            return new StartWait(catalog.monitor().host(), pending, type, key);
-        }
-
-        /** Returns whether a direct start has returned this object. */
-        boolean started() {
-            return false;
-        }
-
-        @Override
-        public void signal(String name, Object value, @Nullable String idempotencyKey) {
-            catalog.contexts().noteDirectCall("signal");
-            engine().signal(type, key, name, encodeSignal(name, value, idempotencyKey), idempotencyKey);
-        }
-
-        @Override
-        public <R> R request(
-                String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
-                throws InterruptedException, TimeoutException {
-            return catalog.payloads()
-                    .checked("the answer to '" + name + "'", answerType, ask(name, value, idempotencyKey, limit));
-        }
-
-        Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)
-                throws InterruptedException, TimeoutException {
-            WorkflowEngine target = engine();
-            String id =
-                    idempotencyKey != null ? idempotencyKey : catalog.monitor().newId();
-            Bytes encoded = Payloads.Signal.of(encodeSignal(name, value, idempotencyKey))
-                    .asRequest(id);
-            Optional<WorkflowEngine.Answer> found = startWait()
-                    .run(
-                            limit,
-                            left -> Optional.ofNullable(
-                                    target.request(type, key, new WorkflowEngine.Message(name, encoded, id), left)),
-                            TimeoutException::new);
-            WorkflowEngine.Answer answer =
-                    found.orElseThrow(() -> new TimeoutException(this + " has not answered the request '" + name
-                            + "' within " + limit + ". The request stays: repeat the call only with the same key"));
-            if (answer.refusal() != null) {
-                throw new RequestRefusedException(answer.refusal());
-            }
-            return answer.value();
-        }
-
-        @Override
-        public <T> Optional<T> published(String name, Class<T> valueType) {
-            try {
-                return awaitPublished(name, valueType, value -> true, Duration.ZERO);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CallInterruptedException("a read", null);
-            }
-        }
-
-        @Override
-        public <T> Optional<T> awaitPublished(
-                String name, Class<T> valueType, Predicate<? super T> condition, Duration limit)
-                throws InterruptedException {
-            WorkflowEngine target = engine();
-            Names.check("published value", name);
-            Host host = catalog.monitor().host();
-            long deadline = Waits.deadline(host, limit);
-            for (Bytes known = null; ; ) {
-                Bytes seen = known;
-                WorkflowEngine.Published found = startWait()
-                        .run(
-                                Waits.left(host, deadline),
-                                left -> target.published(type, key, name, seen, left),
-                                StartWait::notYet);
-                known = found.value();
-                Optional<T> value = Optional.ofNullable(known)
-                        .map(bytes ->
-                                catalog.payloads().checked("the published value '" + name + "'", valueType, bytes))
-                        .filter(condition);
-                if (value.isPresent()
-                        || found.closed()
-                        || !Waits.left(host, deadline).isPositive()) {
-                    return value;
-                }
-            }
-        }
-
-        @Override
-        public WorkflowDetails details() {
-            return engine().details(type, key);
-        }
-
-        @Override
-        public String export() {
-            return engine().export(type, key);
-        }
-
-        @Override
-        public void retry() {
-            repairable().retry(type, key, -1, false);
-        }
-
-        @Override
-        public void retry(int slot) {
-            repairable().retry(type, key, checked(slot), false);
-        }
-
-        @Override
-        public void retryAnew(int slot) {
-            repairable().retry(type, key, checked(slot), true);
-        }
-
-        @Override
-        public List<RetryStep> previewRetry() {
-            return repairable().previewRetry(type, key, -1, false);
-        }
-
-        @Override
-        public List<RetryStep> previewRetry(int slot, boolean anew) {
-            return repairable().previewRetry(type, key, checked(slot), anew);
-        }
-
-        private static int checked(int slot) {
-            if (slot < 0) {
-                throw new IllegalArgumentException("a retry from slot " + slot + ": use a slot of the history");
-            }
-            return slot;
-        }
-
-        /** Returns the engine, unless this execution is a failed child. */
-        private WorkflowEngine repairable() {
-            if (engine().find(type, key)
-                    .filter(found -> BulkActions.isFailedChild(found.info()))
-                    .isPresent()) {
-                throw Refusals.unfit(
-                        type,
-                        key,
-                        "is a failed child, which continues when its parent is retried: retry its"
-                                + " parent, or restart it if the parent has handled the failure");
-            }
-            return engine();
-        }
-
-        @Override
-        public void restart() {
-            engine().restart(type, key);
-        }
-
-        @Override
-        public void delete() {
-            engine().delete(type, key);
-        }
-
-        @Override
-        public void cancel() {
-            engine().cancel(type, key);
-        }
-
-        @Override
-        public void terminate(String reason) {
-            engine().terminate(type, key, reason.isBlank() ? "terminated" : Names.shown(reason, Fault.TEXT_MAX));
-        }
-
-        @Override
-        public void resume() {
-            engine().resume(type, key);
-        }
-
-        @Override
-        public String toString() {
-            return "workflow " + type + "/" + key;
-        }
-    }
-
-    private final class Handle<O extends @Nullable Object> extends Execution implements WorkflowHandle<O> {
-        private final WorkflowType workflow;
-        private final WorkflowEngine.@Nullable Launched launched;
-
-        Handle(WorkflowType workflow, String key, WorkflowEngine.@Nullable Launched launched) {
-            super(workflow.name(), key);
-            this.workflow = workflow;
-            this.launched = launched;
-        }
-
-        @Override
-        public String runId() {
-            return launched != null ? launched.runId() : describe().runId();
-        }
-
-        @Override
-        boolean started() {
-            return launched != null;
-        }
-
-        @Override
-        public boolean created() {
-            return launched != null && launched.created();
-        }
-
-        @Override
-        public Optional<@NonNull O> poll() {
-            var found = engine().find(type(), key()).orElseThrow(() -> Refusals.unknown(type(), key()));
-            return found.info().state().closed() ? Optional.ofNullable(result(found)) : Optional.empty();
-        }
-
-        @Override
-        public O join(Duration limit) throws InterruptedException, TimeoutException {
-            WorkflowEngine target = engine();
-            return joined(
-                    startWait().run(limit, left -> target.await(type(), key(), left), TimeoutException::new), limit);
-        }
-
-        private O joined(WorkflowEngine.Snapshot found, Duration limit) throws TimeoutException {
-            WorkflowInfo info = found.info();
-            if (!info.state().closed()) {
-                String cause = info.state() == WorkflowState.PARKED ? info.failure() : info.waitingFor();
-                throw new TimeoutException(
-                        this + " is still " + info.state() + " after " + limit + (cause.isEmpty() ? "" : ": " + cause));
-            }
-            return result(found);
-        }
-
-        @SuppressWarnings({"unchecked", "NullAway"}) // decoded by the codec of O, which decides about null
-        private O result(WorkflowEngine.Snapshot closed) {
-            if (closed.info().state() != WorkflowState.COMPLETED) {
-                Fault fault = closed.fault();
-                throw new WorkflowFailedException(closed.info(), fault == null ? null : fault.recorded());
-            }
-            if (closed.evicted()) {
-                throw Refusals.evicted(closed.info());
-            }
-            return (O) workflow.result(closed.result());
-        }
+        Bytes answer = new ExecutionClient(this, type, key).ask(name, value, idempotencyKey, limit);
+        return new ValueText(catalog, engine.execution(type, key).sensitiveFields()).typed(answer);
     }
 }

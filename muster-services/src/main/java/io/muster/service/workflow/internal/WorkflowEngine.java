@@ -3,10 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.Added;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
-import io.muster.service.workflow.HistoryEntry;
-import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
-import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
@@ -144,97 +141,25 @@ public interface WorkflowEngine {
         CONFLICT
     }
 
-    /** Returns how an execution was started, or empty if the engine no longer has its input. */
-    Optional<Started> started(String type, String key);
-
     /** Returns an execution, as of a moment after the call. */
     Optional<Snapshot> find(String type, String key);
 
-    /** Returns an execution when it is closed, or at the limit. */
-    Snapshot await(String type, String key, Duration limit) throws InterruptedException;
+    /** Returns the calls on an execution. Use the result at once: a later execution may be in another engine. */
+    StoredExecution execution(String type, String key);
 
-    /** Like {@link #await}, for a run that the same call of the application has created. */
+    /** Like {@link StoredExecution#await}, for a run that the same call of the application has created. */
     default Snapshot awaitCreated(String type, String key, String runId, Duration limit) throws InterruptedException {
-        return await(type, key, limit);
+        return execution(type, key).await(limit);
     }
-
-    /** Returns the recorded steps of an execution. */
-    List<HistoryEntry> history(String type, String key);
-
-    /** Adds a signal, once for each idempotency key. */
-    void signal(String type, String key, String name, Bytes value, @Nullable String idempotencyKey);
-
-    /** Requests the cancellation of an execution. */
-    void cancel(String type, String key);
-
-    /** Closes an execution without running its code. */
-    void terminate(String type, String key, String reason);
-
-    /** Replays a parked execution. */
-    void resume(String type, String key);
 
     /** Returns a page of executions. */
     WorkflowPage list(WorkflowQuery query);
 
     /** Returns a page of executions, the latest start first. */
-    default WorkflowPage search(WorkflowSearch search) {
-        throw Refusals.unsupported("search");
-    }
+    WorkflowPage search(WorkflowSearch search);
 
     /** Returns the numbers of executions, in any order. */
-    default List<WorkflowSearch.Count> counts() {
-        throw Refusals.unsupported("counts");
-    }
-
-    /** Returns an execution with its values. */
-    default WorkflowDetails details(String type, String key) {
-        throw Refusals.unsupported("details");
-    }
-
-    /** Returns the sensitive fields that the nodes have reported to the store of an execution. */
-    default List<String> sensitiveFields(String type, String key) {
-        return List.of();
-    }
-
-    /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
-    default void retry(String type, String key, int slot, boolean anew) {
-        throw Refusals.unsupported("retry");
-    }
-
-    /** Returns the steps that {@link #retry} would run again, or throws what it would throw. */
-    default List<RetryStep> previewRetry(String type, String key, int slot, boolean anew) {
-        throw Refusals.unsupported("retry");
-    }
-
-    /** Cancels an execution that a search has found, unless it has had a cancellation and is not parked. */
-    void cancelOnce(WorkflowInfo info, WorkflowSearch search);
-
-    /** Runs a closed or parked execution again. */
-    default void restart(String type, String key) {
-        throw Refusals.unsupported("restart");
-    }
-
-    /** Deletes a closed execution. */
-    default void delete(String type, String key) {
-        throw Refusals.unsupported("delete");
-    }
-
-    /** Returns a published value once it differs from the known one or is final, or at the limit. */
-    default Published published(String type, String key, String name, @Nullable Bytes known, Duration limit)
-            throws InterruptedException {
-        throw Refusals.unsupported("published");
-    }
-
-    /** Adds a request once for each key, which is also in its value, and returns its answer or null at the limit. */
-    default @Nullable Answer request(String type, String key, Message request, Duration limit)
-            throws InterruptedException {
-        throw Refusals.unsupported("request");
-    }
-
-    /** Returns the history of an execution as text. */
-    default String export(String type, String key) {
-        throw Refusals.unsupported("export");
-    }
+    List<WorkflowSearch.Count> counts();
 
     /** Replays an exported history without effects. */
     default Optional<WorkflowMismatch> verify(String history) {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A registered workflow: its options, its codecs and its code. This class is thread-safe. */
 public final class WorkflowType implements RecordedArguments.Callee {
+    /** Begins the name of the workflow of each job. */
+    public static final String JOB_PREFIX = "job:";
+
     private final WorkflowCatalog catalog;
     private final WorkflowOptions options;
     private final TypeCodec<Object> input;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Backup;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
+import io.muster.service.backup.internal.BackupDownload;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,7 +37,7 @@ class BackupDownloadTest {
     }
 
     private ApiResponse start() {
-        return BackupDownload.start(cluster.on("n1"), "", Duration.ofSeconds(10), busy);
+        return ClusterRoutes.backup(cluster.on("n1").node(), "", Duration.ofSeconds(10), busy);
     }
 
     /** Downloads a backup, and needs some time for each chunk. */

@@ -8,6 +8,7 @@ import io.muster.Member;
 import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
+import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.management.Setting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -107,10 +108,10 @@ class ManagementApiTest {
     @Test
     void aNodeMarksItsAnswersWhileItIsInAMinority() {
         cluster.sim().runFor(ServiceCluster.TTL);
-        assertEquals(null, send(bearer(MONITOR), "GET", "node", "").headers().get(ManagementApi.MINORITY));
+        assertEquals(null, send(bearer(MONITOR), "GET", "node", "").headers().get(OperationSender.MINORITY));
         cluster.sim().partition("n1");
         cluster.sim().runFor(ServiceCluster.TTL);
-        assertEquals("n1", send(bearer(MONITOR), "GET", "node", "").headers().get(ManagementApi.MINORITY));
+        assertEquals("n1", send(bearer(MONITOR), "GET", "node", "").headers().get(OperationSender.MINORITY));
     }
 
     @Test

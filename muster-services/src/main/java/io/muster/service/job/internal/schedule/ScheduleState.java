@@ -11,6 +11,7 @@ import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.internal.StoredStart;
+import io.muster.service.workflow.internal.journal.state.ScheduleRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,15 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The stored schedules of one shard. An occurrence is marked as done in the entry that sends its start. */
 public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleCommand.Reply> {
-    /** The part as clients and other parts name it. The shards declare {@link #part}. */
-    static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
-            part((context, start, key, schedule) -> {}, (context, request, schedule) -> {});
+    /** The part of the shards that has the stored schedules. */
+    public static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
+            ShardPart.of("schedule", ScheduleCommand.class, ScheduleCommand.Reply.class, ScheduleState::new);
 
     /** A start that is at most this old was meant as now: the call takes time, and the caller has another clock. */
     private static final long RECENT_START_MILLIS = 60_000;
 
-    private final Starter starter;
-    private final Continuer continuer;
     private final WaitingTurns turns;
     private final Table<String, Definition> definitions;
     private final Table<String, Progress> progress;
@@ -41,18 +40,6 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     private final TreeSet<String> names = new TreeSet<>();
     private final TreeSet<String> due = new TreeSet<>();
     private final TreeMap<String, Long> targets = new TreeMap<>();
-
-    /** Sends the start of an occurrence to the workflow engine. It runs in apply. */
-    public interface Starter {
-        /** Sends a start, whose execution must report its end to the schedule. */
-        void start(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule);
-    }
-
-    /** Tells the workflow engine that a reopened occurrence may run. It runs in apply. */
-    public interface Continuer {
-        /** Sends the answer to a request. */
-        void grant(PartContext<?> context, ScheduleCommand.RequestTurn request, ScheduleRef schedule);
-    }
 
     /**
      * What a schedule starts, and when. A fixed rate has an occurrence at {@code anchor}. Without {@code ownQueue}, the
@@ -74,9 +61,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         DUE
     }
 
-    private ScheduleState(PartTables tables, Starter starter, Continuer continuer) {
-        this.starter = starter;
-        this.continuer = continuer;
+    private ScheduleState(PartTables tables) {
         turns = new WaitingTurns(tables);
         definitions =
                 tables.table("definitions", String.class, Definition.class, (name, row) -> weight(name, row.target()));
@@ -100,16 +85,6 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
                 due.remove(name);
             }
         });
-    }
-
-    /** Returns the part of the shards that has the stored schedules. */
-    public static ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> part(
-            Starter starter, Continuer continuer) {
-        return ShardPart.of(
-                "schedule",
-                ScheduleCommand.class,
-                ScheduleCommand.Reply.class,
-                tables -> new ScheduleState(tables, starter, continuer));
     }
 
     static long weight(String name, StoredStart target) {
@@ -177,7 +152,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     }
 
     private void grant(ScheduleCommand.RequestTurn request, boolean waits, PartContext<?> context) {
-        continuer.grant(context, request, new ScheduleRef(context.shard().number(), request.name(), waits));
+        Occurrences.grantTurn(context, request, new ScheduleRef(context.shard().number(), request.name(), waits));
     }
 
     private void grantAll(String name, PartContext<?> context) {
@@ -312,7 +287,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         long order = context.entry().time().toEpochMilli() * 1000;
         StoredStart start = target.revised(
                 target.version(), target.retention(), target.options().queue(), order);
-        starter.start(
+        Occurrences.start(
                 context, start, key(name, time), new ScheduleRef(context.shard().number(), name, waits));
     }
 

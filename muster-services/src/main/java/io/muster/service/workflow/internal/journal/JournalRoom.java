@@ -18,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses the starts and signals that a shard has no room for. */
-record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply> client) {
+public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply> client) {
     /** The room that a start or a signal needs besides its value. */
     static final int ROW_BYTES = 1000;
 
@@ -60,8 +60,7 @@ record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply> client
      * Returns what a step that starts a child must wait for, or null. It never waits for open executions, which may
      * be waiting for it, and a compensation does not wait at all.
      */
-    @Nullable
-    String lacking(Execution parent, JournalCommand.Progress step) {
+    public @Nullable String lacking(Execution parent, JournalCommand.Progress step) {
         if (!(step instanceof JournalCommand.StartChild child) || parent.undoes()) {
             return null;
         }

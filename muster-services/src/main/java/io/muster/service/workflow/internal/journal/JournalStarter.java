@@ -18,7 +18,6 @@ import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
-import io.muster.service.workflow.internal.journal.state.Origin;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -92,7 +91,8 @@ final class JournalStarter {
             }
             try {
                 String id = signal.idempotencyKey();
-                engine.signal(key.type(), name, signal.name(), signal.value(), id.isEmpty() ? null : id);
+                new JournalExecution(engine, client, key)
+                        .signal(signal.name(), signal.value(), id.isEmpty() ? null : id);
                 return launched;
             } catch (ServiceException e) {
                 // The execution has closed since the start found it, so the rule for a closed one applies.
@@ -116,7 +116,7 @@ final class JournalStarter {
             return null;
         }
         try {
-            engine.signal(key.type(), key.key(), signal.name(), signal.value(), signal.idempotencyKey());
+            new JournalExecution(engine, client, key).signal(signal.name(), signal.value(), signal.idempotencyKey());
             return new WorkflowEngine.Launched(present.get().info().runId(), false);
         } catch (ServiceException e) {
             if (isGone(e)) {
@@ -162,17 +162,6 @@ final class JournalStarter {
         return start.keyWindow() == 0 || client.hasLevel(shard, 4) ? start : start.withKeyWindow(0);
     }
 
-    /** Returns the command of a start. */
-    static JournalCommand.Start command(RunKey key, StoredStart start, JournalCommand.@Nullable Launch launch) {
-        long hash = Bytes.hash64(start.input().array());
-        return new JournalCommand.Start(
-                key,
-                new Origin.Spec(start.version(), start.retention(), start.input(), start.keyWindow()),
-                hash,
-                null,
-                launch);
-    }
-
     private JournalCommand.@Nullable Launch launch(StoredStart start, WorkflowEngine.@Nullable Message signal) {
         String queue = start.options().queue();
         return JournalCommand.Launch.of(
@@ -189,7 +178,7 @@ final class JournalStarter {
         JournalReply reply = engine.call(
                 key,
                 shard,
-                command(key, forShard(shard, start), level2 ? launch(start, launch.signal()) : null),
+                JournalCommand.Start.of(key, forShard(shard, start), level2 ? launch(start, launch.signal()) : null),
                 once == null ? client.options() : client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
         engine.telemetry().linkStart(key, runId, level2 ? launch.context() : Map.of());
@@ -260,7 +249,7 @@ final class JournalStarter {
             StoredStart stored = starts.get(i);
             RunKey key = new RunKey(stored.type(), keys.get(i));
             ShardId shard = engine.shard(key);
-            JournalCommand.Start start = command(key, forShard(shard, stored), launch(stored, null));
+            JournalCommand.Start start = JournalCommand.Start.of(key, forShard(shard, stored), launch(stored, null));
             int size = client.size(start);
             if (size + BATCH_OVERHEAD > commandSize) {
                 throw new CommandRejectedException(

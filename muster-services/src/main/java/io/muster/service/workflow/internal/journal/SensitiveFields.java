@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Tells each shard the sensitive fields that this node knows, before it sends a value there. Thread-safe. */
-final class SensitiveFields {
+public final class SensitiveFields {
     private final PartClient<JournalState, JournalCommand, JournalReply> client;
     private final Set<String> known;
     private final Map<ShardId, Integer> reported = new ConcurrentHashMap<>();
@@ -26,7 +26,7 @@ final class SensitiveFields {
     }
 
     /** Returns a command for each field that a shard lacks. One field at a time fits every command size. */
-    static List<JournalCommand.Mask> missing(List<String> fields, List<String> recorded) {
+    public static List<JournalCommand.Mask> missing(List<String> fields, List<String> recorded) {
         Set<String> present = new HashSet<>(recorded);
         return fields.stream()
                 .filter(field -> !present.contains(field))

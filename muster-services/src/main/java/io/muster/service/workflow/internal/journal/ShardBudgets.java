@@ -12,14 +12,15 @@ import java.util.List;
 import java.util.Map;
 
 /** Describes the failures and receipts of each shard as a budget, with the times for which their types keep them. */
-final class ShardBudgets {
+public final class ShardBudgets {
     /** Taken for a type whose code this node lacks. */
     private static final Duration DEFAULT_RETENTION =
             WorkflowOptions.named("any").retention();
 
     private ShardBudgets() {}
 
-    static List<Budget> of(Map<ShardId, ShardUsage> shards, WorkflowCatalog catalog) {
+    /** Returns the budgets of the shards that hold failures or receipts. */
+    public static List<Budget> of(Map<ShardId, ShardUsage> shards, WorkflowCatalog catalog) {
         return shards.entrySet().stream()
                 .filter(shard -> !shard.getValue().holders().isEmpty())
                 .map(shard -> of(shard.getKey(), shard.getValue(), catalog))

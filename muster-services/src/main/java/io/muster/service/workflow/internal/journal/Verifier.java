@@ -15,6 +15,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.replay.DrySteps;
 import io.muster.service.workflow.internal.journal.state.Execution;
 import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalState;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Replays the open executions without effects. With {@code muster.workflow.verify} it does so after the start, and
  * keeps this node from running a workflow until all its executions match.
  */
-final class Verifier {
+public final class Verifier {
     private static final Duration AGAIN = Duration.ofSeconds(5);
     private static final Duration FIRST_LOOK = Duration.ofMillis(100);
     private static final String PENDING = "MUSTER-0889 the open workflows have not been verified yet";
@@ -68,7 +69,8 @@ final class Verifier {
         driver.stop();
     }
 
-    boolean admits(String type) {
+    /** Returns whether this node may run the executions of a workflow. */
+    public boolean admits(String type) {
         return !required || admitted.contains(type);
     }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the failed and parked executions in this node's shards. It counts all, and reads only the latest. */
-final class WorkProblems implements ProblemSource {
+public final class WorkProblems implements ProblemSource {
     /** The executions of a shard whose failures are read. Its types share them, so that a flood hides no other type. */
     private static final int SAMPLE = 100;
 
@@ -42,7 +42,8 @@ final class WorkProblems implements ProblemSource {
 
     private record Sample(List<WorkflowSearch.Count> counts, List<Problem> problems, long expires) {}
 
-    WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards) {
+    /** Creates the search of some shards. */
+    public WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards) {
         this.client = client;
         this.shards = shards;
     }
@@ -98,7 +99,7 @@ final class WorkProblems implements ProblemSource {
     }
 
     /** Returns the cause of an execution's failure as the list has it, wherever its shard is. */
-    String causeOf(WorkflowInfo info) {
+    public String causeOf(WorkflowInfo info) {
         ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, info.type(), info.key());
         return causeOf(info, client.read(shard, Consistency.LOCAL, JournalQueries.COPY, keyOf(info)));
     }

@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The metrics and spans of workflows. All spans of one execution share a trace, on whichever node they are made. */
-final class WorkflowTelemetry {
+public final class WorkflowTelemetry {
     private final Telemetry telemetry;
     private final WorkflowCatalog catalog;
     private final Map<Series, LongAdder> counters = new ConcurrentHashMap<>();
@@ -60,23 +60,28 @@ final class WorkflowTelemetry {
                 .increment();
     }
 
-    void replayed(int steps) {
+    /** Counts the recorded steps of a replay. */
+    public void replayed(int steps) {
         replayed.add(steps);
     }
 
-    void started(String type) {
+    /** Counts a new execution. */
+    public void started(String type) {
         count("muster_workflows_started_total", type, null);
     }
 
-    void closed(String type, WorkflowState state) {
+    /** Counts a closed execution. */
+    public void closed(String type, WorkflowState state) {
         count("muster_workflows_closed_total", type, state);
     }
 
-    void parked(String type) {
+    /** Counts a parked execution. */
+    public void parked(String type) {
         count("muster_workflows_parked_total", type, null);
     }
 
-    void attempted(ActivityType type, boolean succeeded) {
+    /** Counts an attempt at an activity. */
+    public void attempted(ActivityType type, boolean succeeded) {
         (succeeded ? successes : failures)
                 .computeIfAbsent(
                         type.name(),
@@ -90,7 +95,8 @@ final class WorkflowTelemetry {
         span(key, runId, context, "muster.workflow.start").end(null);
     }
 
-    Tracer.Span replay(RunKey key, Execution run) {
+    /** Starts the span of a replay. */
+    public Tracer.Span replay(RunKey key, Execution run) {
         return span(key, run.origin().runId(), contextOf(run), "muster.workflow.run");
     }
 
@@ -107,7 +113,8 @@ final class WorkflowTelemetry {
                 Map.of("muster.workflow.type", key.type(), "muster.workflow.key", key.key()));
     }
 
-    Tracer.Span activity(RunKey key, Execution run, ActivityType type, Attempt attempt) {
+    /** Starts the span of an attempt. */
+    public Tracer.Span activity(RunKey key, Execution run, ActivityType type, Attempt attempt) {
         Map<String, String> attributes = Map.of(
                 "muster.activity.name", type.name(),
                 "muster.activity.key", attempt.key(),

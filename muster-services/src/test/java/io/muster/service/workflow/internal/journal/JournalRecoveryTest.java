@@ -17,6 +17,7 @@ import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.JournalTables;
 import io.muster.service.workflow.internal.journal.state.Origin;
 import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.ScheduleRef;
 import io.muster.service.workflow.internal.journal.state.Slot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class JournalRecoveryTest {
     private static final long INPUT = 7;
 
     private final AppliedShard<JournalState, JournalCommand, JournalReply> shard =
-            new AppliedShard<>(JournalState.part(new ClosedStore()));
+            new AppliedShard<>(JournalState.part(new ClosedStore(), ScheduleRef.Sender.NONE));
     private final JournalTables tables = shard.logic().tables();
 
     private void startParent() {

@@ -10,6 +10,7 @@ import io.muster.service.workflow.ActivityFailedException;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.journal.replay.ReplaySteps;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -138,7 +139,7 @@ class RepairAcrossLevelsTest extends RetryFixture {
         holdAtLevel3();
         var info = cancelledAfterAFailure(this::finishUpgrade).describe();
         assertEquals(WorkflowState.PARKED, info.state());
-        assertTrue(info.failure().startsWith(UnrecordedCompensations.REFUSAL), info.failure());
+        assertTrue(info.failure().startsWith(ReplaySteps.CANCELLATION_REFUSED), info.failure());
         assertRuns("release", 0, 0);
     }
 

@@ -8,6 +8,7 @@ import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.journal.worker.ResidentRuns;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

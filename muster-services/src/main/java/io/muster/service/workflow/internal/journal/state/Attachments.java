@@ -142,7 +142,7 @@ public final class Attachments {
     /** Returns the hash by which a repeated request is recognized. */
     public static long hash(String requestName, Bytes value) {
         return requestName.hashCode()
-                ^ ByteBuffer.wrap(Payloads.sha256(value.array())).getLong();
+                ^ ByteBuffer.wrap(Bytes.sha256(value.array())).getLong();
     }
 
     Annex annex(RunKey key) {

@@ -6,7 +6,6 @@ import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
-import io.muster.service.sharding.internal.ShardPart;
 import io.muster.spi.BlobStore;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,11 +56,6 @@ public final class ClosedStore {
                 ServiceException.Reason.MISUSE,
                 "muster.workflow.store is " + name + ", but its module is not on the class path: add the dependency"
                         + " io.muster:muster-" + name);
-    }
-
-    /** Returns the workflow part of this node's shards. */
-    public ShardPart<?, ?, ?> part() {
-        return JournalState.part(this);
     }
 
     boolean onDisk() {

@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
-import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.queue.internal.Admission;
 import java.nio.ByteBuffer;
 import java.util.BitSet;

@@ -3,7 +3,6 @@ package io.muster.service.workflow.internal.journal.state;
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
-import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.queue.internal.Admission;
 import io.muster.service.queue.internal.Claim;
 import io.muster.service.queue.internal.Grant;
@@ -32,6 +31,17 @@ public sealed interface JournalCommand {
         /** Creates a start without options. */
         public Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
             this(key, spec, inputHash, parent, null);
+        }
+
+        /** Returns the command of a start. */
+        public static Start of(RunKey key, StoredStart start, @Nullable Launch launch) {
+            long hash = Bytes.hash64(start.input().array());
+            return new Start(
+                    key,
+                    new Origin.Spec(start.version(), start.retention(), start.input(), start.keyWindow()),
+                    hash,
+                    null,
+                    launch);
         }
     }
 

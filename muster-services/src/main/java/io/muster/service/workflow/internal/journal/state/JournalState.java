@@ -2,7 +2,6 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Timers;
-import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.queue.internal.Grant;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.FinishedWork;
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
 public final class JournalState implements PartLogic<JournalCommand, JournalReply>, TicketTable.Owner {
     /** The part as clients and workers name it. The shards declare {@link #part} with their node's store. */
-    public static final ShardPart<JournalState, JournalCommand, JournalReply> PART = part(new ClosedStore());
+    public static final ShardPart<JournalState, JournalCommand, JournalReply> PART =
+            part(new ClosedStore(), ScheduleRef.Sender.NONE);
 
     private static final int DROPS_PER_ENTRY = 64;
     private static final String TOO_MANY_FORMER_STEPS =
@@ -38,15 +38,19 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     private final JournalTables tables;
     private final Eviction eviction;
 
-    private JournalState(PartTables declared, ClosedStore store) {
-        tables = new JournalTables(declared, store);
+    private JournalState(PartTables declared, ClosedStore store, ScheduleRef.Sender schedules) {
+        tables = new JournalTables(declared, store, schedules);
         eviction = new Eviction(tables);
     }
 
     /** Returns the part of a node's shards that has the workflows. */
-    public static ShardPart<JournalState, JournalCommand, JournalReply> part(ClosedStore store) {
+    public static ShardPart<JournalState, JournalCommand, JournalReply> part(
+            ClosedStore store, ScheduleRef.Sender schedules) {
         return ShardPart.of(
-                "workflow", JournalCommand.class, JournalReply.class, declared -> new JournalState(declared, store));
+                "workflow",
+                JournalCommand.class,
+                JournalReply.class,
+                declared -> new JournalState(declared, store, schedules));
     }
 
     /** Returns the tables. Only apply may change them. */
@@ -89,9 +93,10 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                         yield JournalReply.OK;
                     }
                     case JournalCommand.Signal signal -> signal(signal, context);
-                    case JournalCommand.Cancel cancel -> change(cancel.key(), context, Transition::cancel);
+                    case JournalCommand.Cancel cancel ->
+                        edit(cancel.key(), context, run -> new RunCancellation(run).cancel());
                     case JournalCommand.Terminate end -> change(end.key(), context, run -> run.terminate(end.reason()));
-                    case JournalCommand.Resume resume -> change(resume.key(), context, Transition::resume);
+                    case JournalCommand.Resume resume -> edit(resume.key(), context, RunEdit::resume);
                     case JournalCommand.ChildEnded child ->
                         edit(tables.keyOf(child.serial()), context, run -> new RunChildren(run).ended(child));
                     case JournalCommand.FindChild find -> findChild(find, context);
@@ -103,7 +108,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                     case JournalCommand.Turn turn -> turn(turn, context);
                     case JournalCommand.CancelOnce cancel -> {
                         eviction.keepForParent(cancel.key());
-                        yield change(cancel.key(), context, Transition::cancelOnce);
+                        yield edit(cancel.key(), context, run -> new RunCancellation(run).cancelOnce());
                     }
                     case JournalCommand.Restart restart -> restart(restart, context);
                     case JournalCommand.Delete delete -> delete(delete.key());
@@ -197,7 +202,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         }
         RetryPlan plan = new RetryPlan(copy, slot, anew);
         if (plan.resumes()) {
-            return change(key, context, Transition::resume);
+            return edit(key, context, RunEdit::resume);
         }
         if (context.level() >= 4 && plan.keepsTooMuch()) {
             return JournalReply.refused(TOO_MANY_FORMER_STEPS);
@@ -245,7 +250,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
 
     private JournalReply turn(JournalCommand.Turn turn, PartContext<JournalCommand> context) {
         if (tables.executions.find(turn.key()) == null) {
-            turn.schedule().ended(turn.key().key(), context);
+            tables.schedules.ended(turn.schedule(), turn.key(), context);
         }
         return edit(turn.key(), context, run -> {
             if (run.extras.awaitsTurn() && run.extras.round() == turn.round()) {
@@ -309,7 +314,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 start.launch() == null ? null : start.launch().given().schedule();
         if (schedule != null && (taken.owner().state().closed() || !schedule.equals(taken.schedule()))) {
             // No later end of that execution would tell the schedule.
-            schedule.ended(start.key().key(), context);
+            tables.schedules.ended(schedule, start.key(), context);
         }
         return reply;
     }
@@ -375,7 +380,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
             new RunChildren(new RunEdit(tables, context, key, run)).askForFormer();
             ScheduleRef schedule = run.extras().given().schedule();
             if (schedule != null && run.extras().awaitsTurn()) {
-                schedule.requestTurn(key.type(), key.key(), run.extras().round(), context);
+                tables.schedules.requestTurn(schedule, key, run.extras().round(), context);
             }
             for (int slot = 0; slot < run.length(); slot++) {
                 Slot row = tables.slot(run.serial(), slot);

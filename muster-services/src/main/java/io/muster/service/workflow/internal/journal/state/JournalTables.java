@@ -114,7 +114,10 @@ public final class JournalTables {
         }
     }
 
-    JournalTables(PartTables tables, ClosedStore store) {
+    final ScheduleRef.Sender schedules;
+
+    JournalTables(PartTables tables, ClosedStore store, ScheduleRef.Sender schedules) {
+        this.schedules = schedules;
         allowance = tables.counter("allowance");
         closed = new ClosedRuns(store, tables.shard().name(), allowance, search);
         attachments = new Attachments(tables);

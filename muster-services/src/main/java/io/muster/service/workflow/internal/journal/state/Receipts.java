@@ -7,7 +7,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.service.workflow.internal.Payloads;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +50,7 @@ final class Receipts extends Rows {
 
     private static LongBuffer hash(RunKey key, String signalKey) {
         String text = key.key().length() + ":" + key.key() + signalKey;
-        return ByteBuffer.wrap(Payloads.sha256(text.getBytes(StandardCharsets.UTF_8)))
+        return ByteBuffer.wrap(Bytes.sha256(text.getBytes(StandardCharsets.UTF_8)))
                 .asLongBuffer();
     }
 

@@ -7,12 +7,7 @@ import java.util.Collections;
 import java.util.stream.IntStream;
 
 /** Starts the children of one execution and records their ends, during apply. */
-final class RunChildren {
-    private final RunEdit run;
-
-    RunChildren(RunEdit run) {
-        this.run = run;
-    }
+record RunChildren(RunEdit run) {
 
     void start(JournalCommand.StartChild child) {
         run.put(child.slot(), run.pending(HistoryEntry.Kind.CHILD, child.type(), Bytes.EMPTY, child.arguments(), 0));

@@ -313,4 +313,32 @@ final class RunEdit {
         }
         wake = true;
     }
+
+    /** Records that the code has run under this leader without ending its JVM. */
+    void survived() {
+        token = context.token();
+        context.settled(Long.toString(origin.serial()));
+    }
+
+    /** Lets a parked execution go on. */
+    void resume() {
+        if (state != WorkflowState.PARKED) {
+            return;
+        }
+        if (atLevel2() && cancel.pending() && !compensating && retry < 0) {
+            cancel = Execution.Cancel.FORCED;
+            await = null;
+        }
+        Slot failed = slot(retry);
+        if (failed != null && failed.phase() == Slot.Phase.FAILED) {
+            move(retry, failed.resumed(), Slot.Phase.DUE, Bytes.EMPTY, failed.fault());
+        }
+        state = WorkflowState.RUNNING;
+        token = context.token();
+        failure = "";
+        fault = null;
+        extras = extras.with(extras.compensations(), null);
+        retry = -1;
+        wake = true;
+    }
 }

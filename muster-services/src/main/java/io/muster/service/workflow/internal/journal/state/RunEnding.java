@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.WorkflowMonitor;
@@ -13,15 +12,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The changes that end a run during apply: its close, and its continuation as a new one. */
-final class RunEnding {
+record RunEnding(RunEdit run) {
     /** A closed execution keeps this much of its unread signals, for operators and for a retry. */
     private static final long UNREAD_BYTES_MAX = 1 << 20;
-
-    private final RunEdit run;
-
-    RunEnding(RunEdit run) {
-        this.run = run;
-    }
 
     void endOpenSteps() {
         for (int i = 0; i < run.length; i++) {
@@ -124,7 +117,7 @@ final class RunEnding {
         }
         ScheduleRef schedule = run.extras.given().schedule();
         if (schedule != null) {
-            schedule.ended(run.key.key(), run.context);
+            run.tables.schedules.ended(schedule, run.key, run.context);
         }
         run.stall = run.atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
         run.origin = run.origin.withInput(

@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import java.util.ArrayList;
@@ -15,18 +14,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A retry or a restart of one execution, during apply. A closed execution must have been reopened. */
-final class RunRewind {
+record RunRewind(RunEdit run) {
     private static final int REPLACED_MAX = 200;
     private static final long REPLACED_BYTES_MAX = 1 << 20;
     private static final int REPLACED_VALUE_MAX = 4 << 10;
 
     private static final String FORMER_CHILDREN = "the end of the children that it had before the retry";
-
-    private final RunEdit run;
-
-    RunRewind(RunEdit run) {
-        this.run = run;
-    }
 
     static @Nullable String refusesRestart(Execution run) {
         if (!run.state().closed() && run.state() != WorkflowState.PARKED) {
@@ -230,7 +223,7 @@ final class RunRewind {
         // A parked occurrence has kept its turn.
         if (run.atLevel4() && schedule != null && wasClosed) {
             run.extras = run.extras.withTurn(new ScheduleRef(schedule.shard(), schedule.name(), true), true);
-            schedule.requestTurn(run.key.type(), run.key.key(), run.extras.round(), run.context);
+            run.tables.schedules.requestTurn(schedule, run.key, run.extras.round(), run.context);
             holdBack("its turn in the schedule '" + schedule.name() + "'");
         }
     }

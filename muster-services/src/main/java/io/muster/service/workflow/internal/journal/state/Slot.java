@@ -282,4 +282,8 @@ public record Slot(
     public static String describe(HistoryEntry.Kind kind, String name) {
         return kind.name().toLowerCase(Locale.ROOT) + (name.isEmpty() ? "" : " '" + name + "'");
     }
+
+    boolean inDoubt() {
+        return !done() && mark == Mark.IN_DOUBT;
+    }
 }

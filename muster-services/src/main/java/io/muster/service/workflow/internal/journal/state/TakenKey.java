@@ -1,6 +1,5 @@
 package io.muster.service.workflow.internal.journal.state;
 
-import io.muster.service.job.internal.schedule.ScheduleRef;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import org.jspecify.annotations.Nullable;

@@ -11,19 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
-/** The change that one command makes to one execution, during apply. */
-final class Transition {
-    private final RunEdit run;
-    private final RunEnding ending;
-    private final RunChildren children;
-
-    Transition(RunEdit run) {
-        this.run = run;
-        this.ending = new RunEnding(run);
-        this.children = new RunChildren(run);
-    }
+/** Records the progress of one execution, and the signals and timers that let it go on, during apply. */
+record Transition(RunEdit run) {
 
     void advance(JournalCommand.Advance command) {
         if (command.before() != null && command.before().round() == run.extras.round()) {
@@ -38,27 +28,27 @@ final class Transition {
         }
         if (showsSurvival(progress)) {
             run.stall = "";
-            settle();
+            run.survived();
         }
         switch (progress) {
             case JournalCommand.Attempted attempt -> attempted(attempt);
             case JournalCommand.Schedule step -> schedule(step);
             case JournalCommand.Enqueue step -> run.tickets().enqueue(step);
             case JournalCommand.LeaveQueues all -> run.tickets().releaseSteps();
-            case JournalCommand.StartChild child -> children.start(child);
+            case JournalCommand.StartChild child -> new RunChildren(run).start(child);
             case JournalCommand.Repeat step -> repeat(step);
             case JournalCommand.Wait wait -> waitFor(wait);
             case JournalCommand.Note note -> note(note.stall());
             case JournalCommand.Queued queued -> run.stall = queued.stall();
             case JournalCommand.Park park -> park(park);
-            case JournalCommand.Withdraw step -> withdraw(step.slot());
+            case JournalCommand.Withdraw step -> cancellation().withdraw(step.slot());
             case JournalCommand.SetAside signal -> setAside(signal);
-            case JournalCommand.CancelParked parked -> cancelParked(parked.from());
+            case JournalCommand.CancelParked parked -> cancellation().cancelParked(parked.from());
             case JournalCommand.Heartbeat beat -> heartbeat(beat);
             case JournalCommand.Answer answer -> answer(answer.request(), answer.answer());
             case JournalCommand.Unchanged nothing -> {}
-            case JournalCommand.End end -> ending.end(end);
-            case JournalCommand.Continue next -> ending.continueAsNew(next.spec());
+            case JournalCommand.End end -> new RunEnding(run).end(end);
+            case JournalCommand.Continue next -> new RunEnding(run).continueAsNew(next.spec());
         }
     }
 
@@ -67,7 +57,8 @@ final class Transition {
         if (progress instanceof JournalCommand.Wait wait) {
             return !wait.busy()
                     && run.tables.tickets.of(run.origin.serial()).stream()
-                            .noneMatch(ticket -> inDoubt(run.slot(ticket.id().step())));
+                            .map(ticket -> run.slot(ticket.id().step()))
+                            .noneMatch(row -> row != null && row.inDoubt());
         }
         return !(progress instanceof JournalCommand.Note
                 || progress instanceof JournalCommand.Heartbeat
@@ -76,10 +67,6 @@ final class Transition {
                 || progress instanceof JournalCommand.Queued
                 || progress instanceof JournalCommand.Enqueue
                 || progress instanceof JournalCommand.LeaveQueues);
-    }
-
-    private static boolean inDoubt(@Nullable Slot row) {
-        return row != null && !row.done() && row.mark() == Slot.Mark.IN_DOUBT;
     }
 
     /** Lets the execution or one of its activities go on with the slot that it has waited for. */
@@ -130,16 +117,10 @@ final class Transition {
         }
     }
 
-    /** Records that the code has run under this leader without ending its JVM. */
-    private void settle() {
-        run.token = run.context.token();
-        run.context.settled(Long.toString(run.origin.serial()));
-    }
-
     private void note(String text) {
         run.stall = text;
         if (!text.isEmpty()) {
-            settle();
+            run.survived();
         }
     }
 
@@ -184,7 +165,7 @@ final class Transition {
             StepTrace trace = run.traceOf(step.slot(), null).after(null, step.timing(), run.now);
             run.put(step.slot(), Slot.pure(step, run.now, run.context.token()).traced(trace));
             run.stall = "";
-            settle();
+            run.survived();
         }
     }
 
@@ -199,7 +180,7 @@ final class Transition {
         run.put(slot, row);
         if (step.kind() == HistoryEntry.Kind.CANCEL) {
             run.move(slot, row, Slot.Phase.CANCELLED, Bytes.EMPTY, null);
-            deliverCancellation();
+            cancellation().deliverCancellation();
             return;
         }
         if (step.limit() >= 0) {
@@ -207,7 +188,7 @@ final class Transition {
         }
         JournalCommand.Wait then = step.then();
         // A cancellation that was accepted first wins over a signal or a step that is already there.
-        if (then == null || !cancels(then.mode())) {
+        if (then == null || !cancellation().cancels(then.mode())) {
             fillAtOnce(slot, row, step.limit());
         }
         if (then != null) {
@@ -278,25 +259,6 @@ final class Transition {
         }
     }
 
-    private void withdraw(int slot) {
-        Slot row = run.slot(slot);
-        if (row == null || row.done() || row.mark() == Slot.Mark.CANCEL_SENT || inDoubt(row)) {
-            return;
-        }
-        if (row.kind() == HistoryEntry.Kind.CHILD) {
-            run.cancelChild(slot, row);
-        } else {
-            Extras.Compensations undoing = run.extras.compensations();
-            boolean abandoned = undoing != null && slot < undoing.firstSlot();
-            run.fill(
-                    slot,
-                    row.marked(abandoned ? Slot.Mark.ABANDONED : Slot.Mark.WITHDRAWN),
-                    Slot.Phase.CANCELLED,
-                    Bytes.EMPTY,
-                    row.fault());
-        }
-    }
-
     private void waitFor(JournalCommand.Wait wait) {
         Slot row = run.slot(wait.slot());
         if (row == null || row.done() || row.phase() == Slot.Phase.DUE) {
@@ -307,87 +269,7 @@ final class Transition {
         if (!wait.busy() && run.tables.due(run.origin.serial()).isEmpty()) {
             run.state = WorkflowState.WAITING;
         }
-        cancelWait();
-    }
-
-    private boolean cancels(Execution.Mode mode) {
-        return mode == Execution.Mode.CANCELLABLE && run.cancel.pending();
-    }
-
-    /** Ends the current wait if a cancellation applies to it. The code never waits here for a running activity. */
-    private void cancelWait() {
-        Execution.Await current = run.await;
-        if (current == null) {
-            return;
-        }
-        Slot row = run.tables.slots.require(run.at(current.slot()));
-        if (cancels(current.mode()) && !inDoubt(row)) {
-            // First, so that an ANY is cancelled and not won by a back-off that ends here too.
-            run.await = null;
-            deliverCancellation();
-            run.move(current.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
-            run.proceed();
-        } else if (current.mode() == Execution.Mode.DRAINING
-                && run.cancel != Execution.Cancel.NONE
-                && row.waitsIdly()) {
-            run.fill(current.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
-        }
-    }
-
-    private void deliverCancellation() {
-        run.cancel = Execution.Cancel.DELIVERED;
-        for (int i = 0; i < run.length; i++) {
-            Slot row = run.slot(i);
-            if (row != null && row.waitsIdly()) {
-                run.move(i, row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());
-            } else if (row != null) {
-                run.cancelChild(i, row);
-            }
-        }
-    }
-
-    void cancel() {
-        if (run.extras.given().isJob()) {
-            // A job has nothing to compensate, and its key must be free when the caller enqueues it again.
-            run.cancel = Execution.Cancel.DELIVERED;
-            settle();
-            run.wake = run.state == WorkflowState.RUNNING;
-            ending.close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled");
-        } else if (run.tables.timers.due(run.at(JournalTables.DELAY)).isPresent()
-                || run.tickets().awaitsFirstSlot()) {
-            run.cancel = Execution.Cancel.DELIVERED;
-            ending.close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled before it began");
-        } else if (run.atLevel2() && run.state == WorkflowState.PARKED && !run.compensating && run.retry < 0) {
-            run.cancel = Execution.Cancel.REQUESTED;
-            resume();
-        } else if (run.atLevel4() && run.state == WorkflowState.PARKED && run.compensating && run.retry < 0) {
-            // The code may have stopped on its way to the compensations that have begun.
-            run.cancel = Execution.Cancel.FORCED;
-            resume();
-        } else if (run.cancel == Execution.Cancel.NONE) {
-            run.cancel = Execution.Cancel.REQUESTED;
-            cancelWait();
-        } else if (run.atLevel2() && run.cancel == Execution.Cancel.DELIVERED && !run.compensating) {
-            run.context.wakeWorker(new Notice.CancelledAgain(run.key));
-            run.cancel = Execution.Cancel.REQUESTED;
-            cancelWait();
-        }
-    }
-
-    void cancelOnce() {
-        if (run.cancel == Execution.Cancel.NONE || run.state == WorkflowState.PARKED) {
-            cancel();
-        }
-    }
-
-    private void cancelParked(int from) {
-        if (run.cut == null) {
-            ending.endOpenSteps();
-            run.cut = new Execution.Cut(from, Math.max(run.length, from));
-            Slot row = run.pending(HistoryEntry.Kind.CANCEL, "", Bytes.EMPTY, null, 0);
-            run.move(run.cut.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, null);
-            run.cancel = Execution.Cancel.DELIVERED;
-        }
+        cancellation().cancelWait();
     }
 
     /** Returns false, and changes nothing, if the signal would have to wait in a full buffer. */
@@ -418,7 +300,7 @@ final class Transition {
             run.proceed();
             run.tickets().awaitFirstSlot(run.tickets().orderOfStart());
         } else if (slot == JournalTables.DEADLINE) {
-            cancel();
+            cancellation().cancel();
         }
         Slot row = run.slot(slot);
         if (row == null || row.done()) {
@@ -427,7 +309,7 @@ final class Transition {
         if (row.kind() == HistoryEntry.Kind.ACTIVITY) {
             run.move(slot, row, Slot.Phase.DUE, Bytes.EMPTY, row.fault());
             run.await = run.await != null && run.await.slot() == slot ? null : run.await;
-            if (!children.holdBackRun()) {
+            if (!new RunChildren(run).holdBackRun()) {
                 run.proceed();
             }
         } else {
@@ -444,7 +326,7 @@ final class Transition {
     void adopt(Origin.Parent parent, boolean cancelled) {
         run.origin = run.origin.withParent(parent);
         if (cancelled && run.cancel == Execution.Cancel.NONE) {
-            cancel();
+            cancellation().cancel();
         }
     }
 
@@ -456,30 +338,13 @@ final class Transition {
         run.fault = park.fault();
     }
 
-    void resume() {
-        if (run.state != WorkflowState.PARKED) {
-            return;
-        }
-        if (run.atLevel2() && run.cancel.pending() && !run.compensating && run.retry < 0) {
-            run.cancel = Execution.Cancel.FORCED;
-            run.await = null;
-        }
-        Slot failed = run.slot(run.retry);
-        if (failed != null && failed.phase() == Slot.Phase.FAILED) {
-            run.move(run.retry, failed.resumed(), Slot.Phase.DUE, Bytes.EMPTY, failed.fault());
-        }
-        run.state = WorkflowState.RUNNING;
-        run.token = run.context.token();
-        run.failure = "";
-        run.fault = null;
-        run.extras = run.extras.with(run.extras.compensations(), null);
-        run.retry = -1;
+    void terminate(String reason) {
+        run.survived();
+        new RunEnding(run).close(WorkflowState.TERMINATED, Bytes.EMPTY, reason);
         run.wake = true;
     }
 
-    void terminate(String reason) {
-        settle();
-        ending.close(WorkflowState.TERMINATED, Bytes.EMPTY, reason);
-        run.wake = true;
+    private RunCancellation cancellation() {
+        return new RunCancellation(run);
     }
 }

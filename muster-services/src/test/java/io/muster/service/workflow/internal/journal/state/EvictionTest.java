@@ -25,7 +25,7 @@ class EvictionTest {
     private static final Bytes INPUT = Bytes.of(new byte[500]);
 
     private final AppliedShard<JournalState, JournalCommand, JournalReply> shard =
-            new AppliedShard<>(JournalState.part(new ClosedStore()));
+            new AppliedShard<>(JournalState.part(new ClosedStore(), ScheduleRef.Sender.NONE));
     private final JournalTables tables = shard.logic().tables();
     private long now;
     private int fillers;

@@ -18,7 +18,7 @@ class JournalStateTest {
     private static final Bytes VALUE = Bytes.of(new byte[] {1});
 
     private final AppliedShard<JournalState, JournalCommand, JournalReply> shard =
-            new AppliedShard<>(JournalState.part(new ClosedStore()));
+            new AppliedShard<>(JournalState.part(new ClosedStore(), ScheduleRef.Sender.NONE));
     private final JournalTables tables = shard.logic().tables();
     private final JournalReply started = shard.apply(new JournalCommand.Start(KEY, SPEC, 7, null), 0);
 

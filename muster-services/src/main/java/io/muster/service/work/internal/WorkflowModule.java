@@ -1,0 +1,169 @@
+package io.muster.service.work.internal;
+
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.ServiceModule;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemSource;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.job.internal.JobClient;
+import io.muster.service.job.internal.schedule.Occurrences;
+import io.muster.service.job.internal.schedule.ScheduleState;
+import io.muster.service.job.internal.schedule.StoredScheduleClient;
+import io.muster.service.queue.Queues;
+import io.muster.service.queue.internal.QueueClient;
+import io.muster.service.queue.internal.QueueConfig;
+import io.muster.service.queue.internal.QueueState;
+import io.muster.service.sharding.internal.ShardModule;
+import io.muster.service.sharding.internal.ShardPart;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.internal.EngineChoice;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.WorkflowClient;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.internal.WorkflowMonitor;
+import io.muster.service.workflow.internal.journal.JournalEngine;
+import io.muster.service.workflow.internal.journal.ShardBudgets;
+import io.muster.service.workflow.internal.journal.WorkProblems;
+import io.muster.service.workflow.internal.journal.state.ClosedStore;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.worker.JournalWorker;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The workflows of one node. Their state lives in the shards, so this module has no group of its own. */
+public final class WorkflowModule implements ServiceModule, ProblemSource {
+    private final ShardModule shards;
+    private final SqlSteps sql;
+    private final ClosedStore store;
+    private final WorkflowCatalog catalog;
+    private final EngineChoice choice;
+    private final QueueConfig queueConfig;
+    private final Stalls stalls;
+    private volatile @Nullable Started started;
+
+    private record Started(
+            WorkflowEngine engine,
+            WorkflowClient workflows,
+            QueueClient queues,
+            JobClient jobs,
+            StoredScheduleClient schedules,
+            WorkProblems problems) {}
+
+    /** Returns the parts of a node's shards that have workflows, queues and stored schedules. */
+    public static List<ShardPart<?, ?, ?>> parts(ClosedStore store) {
+        return List.of(
+                JournalState.part(store, new Occurrences()),
+                QueueState.part((context, target, grants) -> context.send(
+                        JournalState.PART,
+                        target,
+                        new JournalCommand.Granted(context.shard().number(), grants))),
+                ScheduleState.PART);
+    }
+
+    /** Creates the module. */
+    public WorkflowModule(
+            MusterConfig config,
+            ShardModule shards,
+            ClosedStore store,
+            SqlSteps sql,
+            CallContexts contexts,
+            Stalls stalls) {
+        this.queueConfig = new QueueConfig(config);
+        this.stalls = stalls;
+        this.catalog = new WorkflowCatalog(contexts, stalls.waiting());
+        this.store = store;
+        this.choice = new EngineChoice(config);
+        this.shards = shards;
+        this.sql = sql;
+    }
+
+    @Override
+    public void start(MusterNode node) {
+        catalog.attach(new WorkflowMonitor(node, catalog));
+        QueueClient queues = new QueueClient(shards, queueConfig, JournalState.PART);
+        JournalEngine builtIn = new JournalEngine(shards.client(JournalState.PART), catalog, sql, queues);
+        WorkflowEngine engine = choice.open(builtIn, node, catalog, sql);
+        WorkflowClient workflows = new WorkflowClient(catalog, engine);
+        JobClient jobs = new JobClient(catalog, workflows);
+        StoredScheduleClient schedules = new StoredScheduleClient(shards, catalog, jobs, builtIn::checkRoom, stalls);
+        started = new Started(
+                engine,
+                workflows,
+                queues,
+                jobs,
+                schedules,
+                new WorkProblems(shards.client(JournalState.PART), builtIn.shards()));
+        jobs.audit().use(node.host(), builtIn::counts, schedules::countsByTarget);
+        if (node.config().client()) {
+            return;
+        }
+        stalls.budgets().watch(() -> ShardBudgets.of(shards.usage(), catalog));
+        builtIn.startOnMember();
+        shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader));
+        jobs.audit().start(node.host());
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the workflows have not started");
+    }
+
+    private WorkflowEngine engine() {
+        return started().engine();
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        started().problems().findProblems(findings);
+    }
+
+    /** Returns the cause of an execution's failure, as the list of problems has it. */
+    public String causeOf(WorkflowInfo info) {
+        return started().problems().causeOf(info);
+    }
+
+    /** Returns the callers' view. */
+    public WorkflowClient workflows() {
+        return started().workflows();
+    }
+
+    /** Returns the jobs. */
+    public JobClient jobs() {
+        return started().jobs();
+    }
+
+    /** Returns the queues. */
+    public Queues queues() {
+        return started().queues();
+    }
+
+    /** Returns the stored schedules. */
+    public StoredSchedules schedules() {
+        return started().schedules();
+    }
+
+    /** Returns the code that this node has. */
+    public WorkflowCatalog catalog() {
+        return catalog;
+    }
+
+    /** An external engine gives its activities the grace period; those of the built-in engine end with the shards. */
+    @Override
+    public void drain(Duration grace) {
+        engine().drain(grace);
+    }
+
+    @Override
+    public void stop() {
+        engine().stop();
+        started().queues().stop();
+        started().jobs().audit().stop();
+        catalog.monitor().stop();
+    }
+}

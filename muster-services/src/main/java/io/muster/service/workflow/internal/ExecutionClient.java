@@ -1,0 +1,314 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.CallInterruptedException;
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.PendingStarts;
+import io.muster.service.internal.Waits;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RequestRefusedException;
+import io.muster.service.workflow.RetryStep;
+import io.muster.service.workflow.WorkflowDetails;
+import io.muster.service.workflow.WorkflowExecution;
+import io.muster.service.workflow.WorkflowFailedException;
+import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NonNull;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link WorkflowExecution} on an engine: it checks names, and encodes and decodes values. */
+class ExecutionClient implements WorkflowExecution {
+    private final WorkflowClient client;
+    private final WorkflowCatalog catalog;
+    private final String type;
+    private final String key;
+
+    ExecutionClient(WorkflowClient client, String type, String key) {
+        this.client = client;
+        this.catalog = client.catalog();
+        this.type = type;
+        this.key = Names.check("workflow execution", key);
+    }
+
+    final WorkflowEngine engine() {
+        return client.engine();
+    }
+
+    private StoredExecution stored() {
+        return engine().execution(type, key);
+    }
+
+    @Override
+    public String type() {
+        return type;
+    }
+
+    @Override
+    public String key() {
+        return key;
+    }
+
+    @Override
+    public Optional<WorkflowInfo> find() {
+        return engine().find(type, key).map(WorkflowEngine.Snapshot::info);
+    }
+
+    @Override
+    public WorkflowInfo describe() {
+        return find().orElseThrow(() -> Refusals.unknown(type, key));
+    }
+
+    @Override
+    public List<HistoryEntry> history() {
+        return stored().history();
+    }
+
+    @Override
+    public WorkflowInfo await(Duration limit) throws InterruptedException {
+        WorkflowEngine target = engine();
+        return startWait()
+                .run(limit, left -> target.execution(type, key).await(left), StartWait::notYet)
+                .info();
+    }
+
+    StartWait startWait() {
+        PendingStarts pending = started() ? null : catalog.contexts().pendingStarts();
+        return new StartWait(catalog.monitor().host(), pending, type, key);
+    }
+
+    /** Returns whether a direct start has returned this object. */
+    boolean started() {
+        return false;
+    }
+
+    @Override
+    public void signal(String name, Object value, @Nullable String idempotencyKey) {
+        catalog.contexts().noteDirectCall("signal");
+        WorkflowEngine target = engine();
+        Bytes encoded = client.encodeSignal(name, value, idempotencyKey);
+        target.execution(type, key).signal(name, encoded, idempotencyKey);
+    }
+
+    @Override
+    public <R> R request(
+            String name, Object value, Class<R> answerType, @Nullable String idempotencyKey, Duration limit)
+            throws InterruptedException, TimeoutException {
+        return catalog.payloads()
+                .checked("the answer to '" + name + "'", answerType, ask(name, value, idempotencyKey, limit));
+    }
+
+    Bytes ask(String name, Object value, @Nullable String idempotencyKey, Duration limit)
+            throws InterruptedException, TimeoutException {
+        WorkflowEngine target = engine();
+        String id = idempotencyKey != null ? idempotencyKey : catalog.monitor().newId();
+        Bytes encoded = Payloads.Signal.of(client.encodeSignal(name, value, idempotencyKey))
+                .asRequest(id);
+        Optional<WorkflowEngine.Answer> found = startWait()
+                .run(
+                        limit,
+                        left -> Optional.ofNullable(target.execution(type, key)
+                                .request(new WorkflowEngine.Message(name, encoded, id), left)),
+                        TimeoutException::new);
+        WorkflowEngine.Answer answer =
+                found.orElseThrow(() -> new TimeoutException(this + " has not answered the request '" + name
+                        + "' within " + limit + ". The request stays: repeat the call only with the same key"));
+        if (answer.refusal() != null) {
+            throw new RequestRefusedException(answer.refusal());
+        }
+        return answer.value();
+    }
+
+    @Override
+    public <T> Optional<T> published(String name, Class<T> valueType) {
+        try {
+            return awaitPublished(name, valueType, value -> true, Duration.ZERO);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CallInterruptedException("a read", null);
+        }
+    }
+
+    @Override
+    public <T> Optional<T> awaitPublished(
+            String name, Class<T> valueType, Predicate<? super T> condition, Duration limit)
+            throws InterruptedException {
+        WorkflowEngine target = engine();
+        Names.check("published value", name);
+        Host host = catalog.monitor().host();
+        long deadline = Waits.deadline(host, limit);
+        for (Bytes known = null; ; ) {
+            Bytes seen = known;
+            WorkflowEngine.Published found = startWait()
+                    .run(
+                            Waits.left(host, deadline),
+                            left -> target.execution(type, key).published(name, seen, left),
+                            StartWait::notYet);
+            known = found.value();
+            Optional<T> value = Optional.ofNullable(known)
+                    .map(bytes -> catalog.payloads().checked("the published value '" + name + "'", valueType, bytes))
+                    .filter(condition);
+            if (value.isPresent()
+                    || found.closed()
+                    || !Waits.left(host, deadline).isPositive()) {
+                return value;
+            }
+        }
+    }
+
+    @Override
+    public WorkflowDetails details() {
+        return stored().details();
+    }
+
+    @Override
+    public String export() {
+        return stored().export();
+    }
+
+    @Override
+    public void retry() {
+        repairable().retry(-1, false);
+    }
+
+    @Override
+    public void retry(int slot) {
+        repairable().retry(checked(slot), false);
+    }
+
+    @Override
+    public void retryAnew(int slot) {
+        repairable().retry(checked(slot), true);
+    }
+
+    @Override
+    public List<RetryStep> previewRetry() {
+        return repairable().previewRetry(-1, false);
+    }
+
+    @Override
+    public List<RetryStep> previewRetry(int slot, boolean anew) {
+        return repairable().previewRetry(checked(slot), anew);
+    }
+
+    private static int checked(int slot) {
+        if (slot < 0) {
+            throw new IllegalArgumentException("a retry from slot " + slot + ": use a slot of the history");
+        }
+        return slot;
+    }
+
+    /** Returns the engine, unless this execution is a failed child. */
+    private StoredExecution repairable() {
+        if (engine().find(type, key)
+                .filter(found -> BulkActions.isFailedChild(found.info()))
+                .isPresent()) {
+            throw Refusals.unfit(
+                    type,
+                    key,
+                    "is a failed child, which continues when its parent is retried: retry its"
+                            + " parent, or restart it if the parent has handled the failure");
+        }
+        return stored();
+    }
+
+    @Override
+    public void restart() {
+        stored().restart();
+    }
+
+    @Override
+    public void delete() {
+        stored().delete();
+    }
+
+    @Override
+    public void cancel() {
+        stored().cancel();
+    }
+
+    @Override
+    public void terminate(String reason) {
+        stored().terminate(reason.isBlank() ? "terminated" : Names.shown(reason, Fault.TEXT_MAX));
+    }
+
+    @Override
+    public void resume() {
+        stored().resume();
+    }
+
+    @Override
+    public String toString() {
+        return "workflow " + type + "/" + key;
+    }
+
+    /** An execution whose code this node has, so that it can decode the result. */
+    static final class Handle<O extends @Nullable Object> extends ExecutionClient implements WorkflowHandle<O> {
+        private final WorkflowType workflow;
+        private final WorkflowEngine.@Nullable Launched launched;
+
+        Handle(WorkflowClient client, WorkflowType workflow, String key, WorkflowEngine.@Nullable Launched launched) {
+            super(client, workflow.name(), key);
+            this.workflow = workflow;
+            this.launched = launched;
+        }
+
+        @Override
+        public String runId() {
+            return launched != null ? launched.runId() : describe().runId();
+        }
+
+        @Override
+        boolean started() {
+            return launched != null;
+        }
+
+        @Override
+        public boolean created() {
+            return launched != null && launched.created();
+        }
+
+        @Override
+        public Optional<@NonNull O> poll() {
+            var found = engine().find(type(), key()).orElseThrow(() -> Refusals.unknown(type(), key()));
+            return found.info().state().closed() ? Optional.ofNullable(result(found)) : Optional.empty();
+        }
+
+        @Override
+        public O join(Duration limit) throws InterruptedException, TimeoutException {
+            WorkflowEngine target = engine();
+            return joined(
+                    startWait()
+                            .run(limit, left -> target.execution(type(), key()).await(left), TimeoutException::new),
+                    limit);
+        }
+
+        O joined(WorkflowEngine.Snapshot found, Duration limit) throws TimeoutException {
+            WorkflowInfo info = found.info();
+            if (!info.state().closed()) {
+                String cause = info.state() == WorkflowState.PARKED ? info.failure() : info.waitingFor();
+                throw new TimeoutException(
+                        this + " is still " + info.state() + " after " + limit + (cause.isEmpty() ? "" : ": " + cause));
+            }
+            return result(found);
+        }
+
+        @SuppressWarnings({"unchecked", "NullAway"}) // decoded by the codec of O, which decides about null
+        private O result(WorkflowEngine.Snapshot closed) {
+            if (closed.info().state() != WorkflowState.COMPLETED) {
+                Fault fault = closed.fault();
+                throw new WorkflowFailedException(closed.info(), fault == null ? null : fault.recorded());
+            }
+            if (closed.evicted()) {
+                throw Refusals.evicted(closed.info());
+            }
+            return (O) workflow.result(closed.result());
+        }
+    }
+}

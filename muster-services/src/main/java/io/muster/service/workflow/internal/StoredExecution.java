@@ -1,0 +1,73 @@
+package io.muster.service.workflow.internal;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
+import io.muster.service.workflow.WorkflowDetails;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowSearch;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls on one execution, in the engine that stores it. The execution need not exist; the calls then throw the
+ * exceptions of {@link Refusals}. Implementations are thread-safe.
+ */
+public interface StoredExecution {
+    /** Returns how the execution was started, or empty if the engine no longer has its input. */
+    Optional<WorkflowEngine.Started> started();
+
+    /** Returns the execution when it is closed, or at the limit. */
+    WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException;
+
+    /** Returns the recorded steps of the execution. */
+    List<HistoryEntry> history();
+
+    /** Adds a signal, once for each idempotency key. */
+    void signal(String name, Bytes value, @Nullable String idempotencyKey);
+
+    /** Requests the cancellation of the execution. */
+    void cancel();
+
+    /** Closes the execution without running its code. */
+    void terminate(String reason);
+
+    /** Replays a parked execution. */
+    void resume();
+
+    /** Returns the execution with its values. */
+    WorkflowDetails details();
+
+    /** Returns the sensitive fields that the nodes have reported to the store of the execution. */
+    default List<String> sensitiveFields() {
+        return List.of();
+    }
+
+    /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
+    void retry(int slot, boolean anew);
+
+    /** Returns the steps that {@link #retry} would run again, or throws what it would throw. */
+    List<RetryStep> previewRetry(int slot, boolean anew);
+
+    /** Cancels the execution that a search has found, unless it has had a cancellation and is not parked. */
+    void cancelOnce(WorkflowInfo info, WorkflowSearch search);
+
+    /** Runs a closed or parked execution again. */
+    void restart();
+
+    /** Deletes a closed execution. */
+    void delete();
+
+    /** Returns a published value once it differs from the known one or is final, or at the limit. */
+    WorkflowEngine.Published published(String name, @Nullable Bytes known, Duration limit) throws InterruptedException;
+
+    /** Adds a request once for each key, which is also in its value, and returns its answer or null at the limit. */
+    WorkflowEngine.@Nullable Answer request(WorkflowEngine.Message request, Duration limit) throws InterruptedException;
+
+    /** Returns the history of the execution as text. */
+    default String export() {
+        throw Refusals.unsupported("export");
+    }
+}

@@ -1,0 +1,314 @@
+package io.muster.service.workflow.internal.journal;
+
+import io.muster.Consistency;
+import io.muster.Host;
+import io.muster.WriteOptions;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Waits;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.sharding.internal.ShardQuery;
+import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.RetryStep;
+import io.muster.service.workflow.WorkflowDetails;
+import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.BulkActions;
+import io.muster.service.workflow.internal.Refusals;
+import io.muster.service.workflow.internal.StoredExecution;
+import io.muster.service.workflow.internal.ValueText;
+import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.state.Attachments;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalQueries;
+import io.muster.service.workflow.internal.journal.state.JournalReply;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.Origin;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The calls on one execution of the built-in engine. They read and write the shard of its key. */
+record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCommand, JournalReply> client, RunKey key)
+        implements StoredExecution {
+    /** A waiting caller notices within this time that its execution is gone. */
+    private static final Duration RECHECK = Duration.ofSeconds(30);
+
+    private ShardId shard() {
+        return engine.shard(key);
+    }
+
+    @Override
+    public Optional<WorkflowEngine.Started> started() {
+        return Optional.ofNullable(client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.COPY, key))
+                .map(JournalTables.Copy::execution)
+                .flatMap(run -> Optional.ofNullable(run.startedWith())
+                        .map(input ->
+                                new WorkflowEngine.Started(run.origin().runId().toString(), input)));
+    }
+
+    @Override
+    public WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException {
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, limit);
+        while (true) {
+            WorkflowEngine.Snapshot found =
+                    engine.find(key.type(), key.key()).orElseThrow(() -> Refusals.unknown(key.type(), key.key()));
+            Duration left = Waits.left(host, deadline);
+            if (found.info().state().closed() || !left.isPositive()) {
+                return found;
+            }
+            Optional<WorkflowEngine.Snapshot> closed =
+                    client.await(shard(), JournalQueries.CLOSED, key, Waits.min(left, RECHECK));
+            if (closed.isPresent()) {
+                return closed.get();
+            }
+        }
+    }
+
+    @Override
+    public List<HistoryEntry> history() {
+        JournalQueries.History history = client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.HISTORY, key);
+        if (history == null) {
+            throw engine.missing(key);
+        }
+        return List.copyOf(history.entries());
+    }
+
+    /**
+     * A refusal in apply is kept under its idempotency key. All repetitions of a signal therefore use the same sequence
+     * of keys, and go on to the next one only after a refusal.
+     */
+    @Override
+    public void signal(String signal, Bytes value, @Nullable String idempotencyKey) {
+        ShardId shard = shard();
+        Host host = client.node().host();
+        long deadline = Waits.deadline(host, client.options().timeout());
+        for (int round = 0; round == 0 || Waits.left(host, deadline).isPositive(); round++) {
+            JournalQueries.SignalRoom room = admit(shard, signal, value, idempotencyKey);
+            if (idempotencyKey != null && idempotencyKey.equals(room.firstSignalKey())) {
+                return;
+            }
+            UUID runId = room.runId();
+            WriteOptions options = client.options();
+            if (idempotencyKey != null) {
+                String text = runId + "/" + round + "/" + idempotencyKey;
+                byte[] scoped = Bytes.sha256(text.getBytes(StandardCharsets.UTF_8));
+                options = options.withIdempotencyKey("signal/" + HexFormat.of().formatHex(scoped, 0, 16));
+            }
+            JournalReply reply = engine.call(key, shard, new JournalCommand.Signal(key, signal, value), options);
+            if (reply.status() == JournalReply.Status.OK) {
+                return;
+            }
+        }
+        throw Refusals.tooManySignals(key.type(), key.key());
+    }
+
+    @Override
+    public void cancel() {
+        engine.call(key, new JournalCommand.Cancel(key));
+    }
+
+    @Override
+    public void terminate(String reason) {
+        engine.call(key, new JournalCommand.Terminate(key, reason));
+    }
+
+    @Override
+    public void resume() {
+        engine.call(key, new JournalCommand.Resume(key));
+    }
+
+    @Override
+    public WorkflowDetails details() {
+        JournalQueries.Data data = require(JournalQueries.DATA, key);
+        return new JournalDetails(data, new ValueText(engine.catalog(), data.sensitive())).build();
+    }
+
+    @Override
+    public List<String> sensitiveFields() {
+        return List.copyOf(require(JournalQueries.DATA, key).sensitive());
+    }
+
+    @Override
+    public void retry(int slot, boolean anew) {
+        RetryInspection inspection = new RetryInspection(engine, client, key, slot, anew).inspect();
+        engine.room().forReopening(shard(), key);
+        inspection.explanations().forEach(explain -> engine.call(explain.key(), explain));
+        // Below command level 4 every retry gives new keys.
+        boolean own = anew && client.awaitLevel(shard(), 4);
+        engine.call(key, own ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
+    }
+
+    @Override
+    public List<RetryStep> previewRetry(int slot, boolean anew) {
+        return new RetryInspection(engine, client, key, slot, anew).inspect().steps();
+    }
+
+    /** Cancels the selected ancestors first, which would otherwise fail because their child was cancelled. */
+    @Override
+    public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
+        if (!client.awaitLevel(shard(), 4)) {
+            cancelBelowLevel4(info);
+            return;
+        }
+        Deque<RunKey> line = new ArrayDeque<>(List.of(key));
+        for (RunKey above = BulkActions.isChild(info) ? selectedParent(key, search) : null;
+                above != null;
+                above = selectedParent(above, search)) {
+            line.addFirst(above);
+        }
+        for (RunKey each : line) {
+            // An execution that closes after the cancellation of its parent has not refused.
+            if (line.size() == 1) {
+                engine.call(each, new JournalCommand.CancelOnce(each));
+            } else if (client.awaitLevel(engine.shard(each), 4)) {
+                client.call(engine.shard(each), new JournalCommand.CancelOnce(each), client.options());
+            }
+        }
+    }
+
+    private @Nullable RunKey selectedParent(RunKey child, WorkflowSearch search) {
+        Origin.Parent parent = client.read(engine.shard(child), Consistency.LINEARIZABLE, JournalQueries.PARENT, child);
+        return parent == null
+                ? null
+                : client.read(
+                        parent.shard(),
+                        Consistency.LINEARIZABLE,
+                        JournalQueries.MATCH,
+                        new JournalQueries.Candidate(parent.serial(), search));
+    }
+
+    private void cancelBelowLevel4(WorkflowInfo info) {
+        if (BulkActions.isChild(info)) {
+            throw Refusals.unfit(
+                    key.type(),
+                    key.key(),
+                    "is a child, which a bulk cancellation could cancel twice below command level 4:"
+                            + " cancel its parent or it alone, or finish the upgrade");
+        }
+        if (!info.cancelRequested() || info.state() == WorkflowState.PARKED) {
+            cancel();
+        }
+    }
+
+    @Override
+    public void restart() {
+        WorkflowType code = engine.catalog().workflow(key.type());
+        client.requireLevel2(shard(), "restart");
+        engine.room().forReopening(shard(), key);
+        engine.call(
+                key,
+                new JournalCommand.Restart(
+                        key, code == null ? 0 : code.options().version()));
+    }
+
+    @Override
+    public void delete() {
+        client.requireLevel2(shard(), "delete");
+        client.deletions().mark(shard(), key.type(), key.key());
+        engine.call(key, new JournalCommand.Delete(key));
+    }
+
+    @Override
+    public WorkflowEngine.Published published(String value, @Nullable Bytes known, Duration limit)
+            throws InterruptedException {
+        JournalQueries.ValueOf current = new JournalQueries.ValueOf(key, value, null, false);
+        WorkflowEngine.Published first = require(JournalQueries.PUBLISHED, current);
+        if (first.closed() || !Objects.equals(first.value(), known) || !limit.isPositive()) {
+            return first;
+        }
+        return client.await(
+                        shard(), JournalQueries.PUBLISHED, new JournalQueries.ValueOf(key, value, known, true), limit)
+                .orElseGet(() -> require(JournalQueries.PUBLISHED, current));
+    }
+
+    @Override
+    public WorkflowEngine.@Nullable Answer request(WorkflowEngine.Message request, Duration limit)
+            throws InterruptedException {
+        ShardId shard = shard();
+        String id = request.idempotencyKey();
+        client.requireLevel2(shard, "a request");
+        long deadline = Waits.deadline(client.node().host(), limit);
+        JournalQueries.Standing standing = standing(id);
+        Attachments.Request known = standing.request();
+        if (known != null && known.hash() != Attachments.hash(request.name(), request.value())) {
+            throw Refusals.otherRequest(key.type(), key.key());
+        }
+        if (known == null) {
+            admit(shard, request.name(), request.value(), null);
+            JournalCommand command = new JournalCommand.Request(key, id, request.name(), request.value());
+            if (engine.call(key, shard, command, client.options()).status() == JournalReply.Status.FULL) {
+                throw Refusals.tooManySignals(key.type(), key.key());
+            }
+        }
+        if (known == null || (known.answer() == null && standing.open())) {
+            // Only a wake-up: a replica that is behind may still show an earlier run under this key.
+            do {
+                client.await(
+                        shard,
+                        JournalQueries.REQUEST,
+                        new JournalQueries.RequestOf(key, id, true),
+                        Waits.left(client.node().host(), deadline));
+                standing = standing(id);
+                known = standing.request();
+            } while (standing.open()
+                    && known != null
+                    && known.answer() == null
+                    && Waits.left(client.node().host(), deadline).isPositive());
+        }
+        if (known == null || (known.answer() == null && !standing.open())) {
+            throw Refusals.unanswered(key.type(), key.key(), request.name());
+        }
+        return known.answer();
+    }
+
+    @Override
+    public String export() {
+        return ExportedHistory.of(key, require(JournalQueries.COPY, key)).text();
+    }
+
+    /** Refuses a signal that has no room, without a write. */
+    private JournalQueries.SignalRoom admit(
+            ShardId shard, String signal, Bytes value, @Nullable String idempotencyKey) {
+        engine.sensitive().reportTo(shard);
+        var asked = new JournalQueries.SignalTo(key, signal, client.hasLevel(shard, 4) ? idempotencyKey : null);
+        JournalQueries.SignalRoom room =
+                client.read(shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, asked);
+        if (room == null) {
+            throw Refusals.unknown(key.type(), key.key());
+        }
+        // A signal that is awaited lets accepted work finish, so no bound applies to it.
+        if (room.bounded()) {
+            if (room.unread() >= JournalTables.SIGNALS_MAX) {
+                throw Refusals.tooManySignals(key.type(), key.key());
+            }
+            engine.room().require(shard, value.size() + JournalRoom.ROW_BYTES);
+        }
+        return room;
+    }
+
+    private JournalQueries.Standing standing(String id) {
+        return require(JournalQueries.REQUEST, new JournalQueries.RequestOf(key, id, false));
+    }
+
+    /** Runs a linearizable query whose result is null if the execution does not exist. */
+    private <A, T> T require(ShardQuery<A, T> query, A argument) {
+        T found = client.read(shard(), Consistency.LINEARIZABLE, query, argument);
+        if (found == null) {
+            throw engine.missing(key);
+        }
+        return found;
+    }
+}

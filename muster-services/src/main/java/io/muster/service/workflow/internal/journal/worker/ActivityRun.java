@@ -1,0 +1,481 @@
+package io.muster.service.workflow.internal.journal.worker;
+
+import io.muster.CommandRejectedException;
+import io.muster.Host;
+import io.muster.duty.ExponentialBackoff;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.sql.SqlOperation;
+import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.sql.StepOwner;
+import io.muster.service.queue.internal.TicketTable;
+import io.muster.service.workflow.WorkflowFailure;
+import io.muster.service.workflow.internal.ActivitySlots;
+import io.muster.service.workflow.internal.ActivityType;
+import io.muster.service.workflow.internal.Attempt;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.Slot;
+import io.muster.service.workflow.internal.throttle.PoolTimeouts;
+import io.muster.spi.Tracer;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt at an activity, on a thread of its own. It records its outcome; the run's thread watches its timeout. */
+final class ActivityRun {
+    static final String SQL_PREFIX = "w/";
+
+    private static final Duration NOTABLE_WAIT = Duration.ofMillis(500);
+    private static final ExponentialBackoff STALL =
+            ExponentialBackoff.doubling(Duration.ofMillis(50), Duration.ofSeconds(2));
+
+    /** If a later leader exists, the note with this text is refused, which ends this leader's work. */
+    private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
+            + " Give each cluster on this database its own muster.cluster.name, and delete the row";
+
+    /** How often an attempt is repeated because the connection pool has timed out. */
+    private static final int POOL_TIMEOUTS_MAX = 10;
+
+    private final JournalWorker worker;
+    private final Host host;
+    private final RunWriter writer;
+    private final Wakeup wakeup;
+    private final ActivityType type;
+    private final Step step;
+    private final Attempt attempt;
+    private final Duration limit;
+    private volatile List<String> secrets = List.of();
+    private final AtomicBoolean decided = new AtomicBoolean();
+    private volatile boolean sql;
+    private volatile boolean finished;
+    private volatile @Nullable Slot held;
+    private volatile @Nullable String refusal;
+    /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
+    private @Nullable Thread inCode;
+
+    private int poolTimeouts;
+    private long deadline;
+    private @Nullable Long begunAt;
+    private boolean timedOut;
+    /** While the code of an SQL step runs, a time by which its timeout has interrupted it. Otherwise null. */
+    private @Nullable Long sqlDeadline;
+
+    /** When the attempt began to wait for a slot, or null. */
+    private volatile @Nullable Long queuedAt;
+
+    /**
+     * The step that an attempt belongs to.
+     *
+     * @param key its execution
+     * @param run the row of that execution
+     * @param slot its position in the journal
+     * @param type its activity
+     * @param arguments what the journal keeps of its arguments
+     * @param row its row, or null before its first outcome
+     * @param checkpoint the progress of its earlier attempts, or null
+     * @param ticket the slot of a queue that the attempt holds, or null
+     * @param pure whether its result may be held for a later entry
+     */
+    record Step(
+            RunKey key,
+            Execution run,
+            int slot,
+            ActivityType type,
+            RecordedArguments arguments,
+            @Nullable Slot row,
+            @Nullable Bytes checkpoint,
+            TicketTable.@Nullable Ticket ticket,
+            boolean pure) {
+        long serial() {
+            return run.serial();
+        }
+
+        int attempt() {
+            return row == null ? 1 : row.attempts() + 1;
+        }
+
+        /** Returns the attempts before the latest resumption. */
+        int forgiven() {
+            return row == null ? 0 : row.forgiven();
+        }
+
+        Duration elapsed() {
+            return row == null ? Duration.ZERO : row.elapsed();
+        }
+    }
+
+    ActivityRun(JournalWorker worker, RunWriter writer, Wakeup wakeup, Step step) {
+        this.worker = worker;
+        this.host = worker.leader().node().host();
+        this.writer = writer;
+        this.wakeup = wakeup;
+        this.type = step.type();
+        this.step = step;
+        this.sql = type.options().sql();
+        this.limit = type.timeout(step.elapsed());
+        Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp);
+        this.attempt = new Attempt(
+                step.run().stepKey(step.slot(), step.row()),
+                step.attempt(),
+                worker.leader().token(),
+                step.key().key(),
+                null,
+                new Attempt.Environment(
+                        worker.engine().catalog(), step.run().extras().given().context(), heartbeats));
+    }
+
+    private synchronized boolean givenUp() {
+        return timedOut || decided.get();
+    }
+
+    private boolean interrupted() {
+        return !worker.leader().active() || givenUp() || sqlOverdue(Duration.ZERO);
+    }
+
+    private synchronized boolean sqlOverdue(Duration by) {
+        return sqlDeadline != null && host.nanoTime() - sqlDeadline >= by.toNanos();
+    }
+
+    private synchronized JournalCommand.Timing timing() {
+        long nanos = begunAt == null ? 0 : host.nanoTime() - begunAt;
+        return new JournalCommand.Timing(
+                Duration.ofNanos(nanos).toMillis(), worker.leader().node().id());
+    }
+
+    /** Returns whether the attempt has waited for a slot long enough for an operator to wonder. */
+    boolean waitsForSlot() {
+        Long since = queuedAt;
+        return since != null && host.nanoTime() - since >= NOTABLE_WAIT.toNanos();
+    }
+
+    /** Returns the row of a result that has not been written, or null. */
+    @Nullable
+    Slot held() {
+        return held;
+    }
+
+    boolean finished() {
+        return finished;
+    }
+
+    /** Returns why the finished attempt has not run and its execution must be parked, or null. */
+    @Nullable
+    String refusal() {
+        return refusal;
+    }
+
+    void run(Bytes arguments) throws InterruptedException {
+        try {
+            secrets = type.secrets(arguments);
+            sql = type.runsAsSqlStep();
+            int stalls = 0;
+            boolean noted = false;
+            SqlSteps.Result result = once(arguments);
+            while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
+                // One quick repetition, as after a deadlock, is not worth an entry.
+                if (!noted && stalls > 0) {
+                    String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
+                    noted = writer.write(
+                            new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
+                }
+                worker.leader().code().leave();
+                host.sleep(STALL.after(++stalls));
+                result = once(arguments);
+            }
+            if (result instanceof SqlSteps.Foreign foreign) {
+                refusal = "activity '" + type.name() + "' in slot " + step.slot() + ": " + foreign.reason();
+            } else if (result != null) {
+                record(result);
+            } else if (decided.compareAndSet(false, true)) {
+                Fault full = new Fault(Slot.JOURNAL_FULL, "the step has not run");
+                writer.write(new JournalCommand.Attempted(
+                        step.slot(), type.name(), attempt.attempt(), Bytes.EMPTY, full, -1, step.arguments()));
+            }
+        } finally {
+            worker.leader().code().leave();
+            finished = true;
+            wakeup.signal();
+        }
+    }
+
+    /** Returns null, without an attempt, if the journal has no room for a result. */
+    private SqlSteps.@Nullable Result once(Bytes arguments) throws InterruptedException {
+        ActivitySlots slots = worker.engine().catalog().monitor().slots();
+        queuedAt = host.nanoTime();
+        ActivitySlots.Slot slot = slots.acquire(new ActivitySlots.Holder(
+                type.name(),
+                step.key().key(),
+                this::interrupted,
+                blocked -> worker.blocked(step.serial(), blocked),
+                worker.leader()::abandon));
+        queuedAt = null;
+        try {
+            worker.leader().code().enter();
+            if (writer.journalFull()) {
+                return null;
+            }
+            if (!enter()) {
+                throw new InterruptedException("the execution or its leader has ended");
+            }
+            worker.reportBegun(step.ticket());
+            Tracer.Span span = worker.engine().telemetry().activity(step.key(), step.run(), type, attempt);
+            Runnable deactivate = span.activate();
+            SqlSteps.Result result = new SqlSteps.Fenced();
+            try {
+                result = call(arguments);
+            } finally {
+                boolean late = leave();
+                // Code may answer the interrupt by returning, with its work half done.
+                result = late ? timeout() : result;
+                deactivate.run();
+                span.end(
+                        switch (result) {
+                            case SqlSteps.Committed committed -> null;
+                            case SqlSteps.Failed failed ->
+                                Fault.of(failed.cause()).masking(secrets).text();
+                            case SqlSteps.Stalled stalled -> stalled.reason();
+                            case SqlSteps.Foreign foreign -> foreign.reason();
+                            case SqlSteps.Fenced fenced -> "another node has taken over";
+                        });
+            }
+            return stalledAtPool(result);
+        } finally {
+            slot.close();
+        }
+    }
+
+    /**
+     * Keeps an exhausted pool from using up the retries. Code without retries is not repeated, because it may have had
+     * an effect before it asked for the connection. A total timeout counts only recorded attempts.
+     */
+    private SqlSteps.Result stalledAtPool(SqlSteps.Result result) {
+        return result instanceof SqlSteps.Failed failed
+                        && PoolTimeouts.caused(failed.cause())
+                        && type.options().limits().totalTimeout().isZero()
+                        && type.retryAfter(1, Duration.ZERO, attempt.key(), failed.cause())
+                                .isPresent()
+                        && !interrupted()
+                        && poolTimeouts++ < POOL_TIMEOUTS_MAX
+                ? new SqlSteps.Stalled("the connection pool has no free connection")
+                : result;
+    }
+
+    private SqlSteps.Result call(Bytes arguments) throws InterruptedException {
+        try {
+            if (!sql) {
+                return new SqlSteps.Committed(type.attempt(arguments, attempt));
+            }
+            SqlSteps.Step sqlStep = new SqlSteps.Step(
+                    worker.leader().shard().name(),
+                    attempt.token(),
+                    SQL_PREFIX + attempt.key(),
+                    limit,
+                    operation(arguments),
+                    type.transactional(),
+                    worker.leader().rewind());
+            if (step.row() != null && step.row().succeededBefore()) {
+                return withoutRepeating(sqlStep);
+            }
+            return worker.engine().sql().run(sqlStep, connection -> {
+                Bytes result = inTransaction(arguments, connection);
+                requireFits(result);
+                return result;
+            });
+        } catch (Exception e) {
+            return new SqlSteps.Failed(e);
+        } catch (Throwable e) {
+            Thread.interrupted();
+            // On a simulated node that has crashed, this throws again.
+            host.sleep(Duration.ZERO);
+            return new SqlSteps.Failed(e);
+        }
+    }
+
+    /** Looks up an SQL step that the journal knows to have committed. The sweep may have deleted its row since. */
+    private SqlSteps.Result withoutRepeating(SqlSteps.Step sqlStep) {
+        AtomicBoolean swept = new AtomicBoolean();
+        SqlSteps.Result result = worker.engine().sql().run(sqlStep, connection -> {
+            swept.set(true);
+            throw new IllegalStateException("the step has committed before");
+        });
+        return swept.get()
+                ? new SqlSteps.Foreign("MUSTER-0870 this step has committed with other arguments before the retry."
+                        + " That SQL stays in effect, and the step has not run again. To run it, retry"
+                        + " the execution anew from this slot")
+                : result;
+    }
+
+    /** Runs the code of an SQL step, and throws if it was interrupted, so that half of its work does not commit. */
+    private Bytes inTransaction(Bytes arguments, Connection connection) throws Exception {
+        Bytes result;
+        uncommitted(Waits.deadline(host, limit));
+        try {
+            result = type.attempt(arguments, attempt.with(connection));
+        } finally {
+            uncommitted(null);
+        }
+        if (decided.get() || !worker.leader().active()) {
+            throw new InterruptedException("the attempt was given up");
+        }
+        return result;
+    }
+
+    private synchronized void uncommitted(@Nullable Long until) {
+        sqlDeadline = until;
+    }
+
+    private SqlOperation operation(Bytes arguments) {
+        return new SqlOperation(
+                SqlOperation.digest(type.name()),
+                SqlOperation.digest(arguments),
+                step.arguments().code(),
+                worker.leader().recovery(),
+                worker.leader().level() < 2
+                        ? SqlOperation.Mode.UNRECORDED
+                        : type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT,
+                worker.leader().level() < 4
+                        ? null
+                        : new StepOwner(
+                                StepOwner.EXECUTION,
+                                step.key().type(),
+                                step.key().key(),
+                                step.run().origin().runId().toString()));
+    }
+
+    /** Runs before the commit, because SQL whose result the log refuses must not take effect. */
+    private void requireFits(Bytes result) {
+        try {
+            writer.requireFits(
+                    new JournalCommand.Attempted(step.slot(), type.name(), attempt.attempt(), result, null, -1, null));
+        } catch (CommandRejectedException e) {
+            throw refused(e);
+        }
+    }
+
+    private static WorkflowFailure refused(CommandRejectedException cause) {
+        return new WorkflowFailure("the result was refused: " + cause.getMessage(), cause);
+    }
+
+    private boolean enter() {
+        // An attempt that has waited for a slot must not begin while its node stops.
+        if (!worker.leader().active() || worker.leader().stopping()) {
+            return false;
+        }
+        synchronized (this) {
+            inCode = decided.get() ? null : Thread.currentThread();
+            deadline = Waits.deadline(host, limit);
+            begunAt = host.nanoTime();
+            return inCode != null;
+        }
+    }
+
+    private synchronized boolean leave() {
+        inCode = null;
+        Thread.interrupted();
+        return timedOut;
+    }
+
+    private SqlSteps.Failed timeout() {
+        return new SqlSteps.Failed(type.timedOut(limit));
+    }
+
+    /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
+    Duration enforceTimeout() throws InterruptedException {
+        if (sql) {
+            // An SQL step enforces its own timeout. Once its code has returned, only it knows whether it has committed.
+            return decideSqlTimeout() ? failWithoutCode() : Driver.IDLE;
+        }
+        synchronized (this) {
+            if (inCode == null) {
+                return limit;
+            }
+            Duration left = Waits.left(host, deadline);
+            if (left.isPositive()) {
+                return left;
+            }
+            if (!timedOut) {
+                timedOut = true;
+                deadline = Waits.deadline(host, ActivitySlots.GRACE);
+                inCode.interrupt();
+                return ActivitySlots.GRACE;
+            }
+            if (!decided.compareAndSet(false, true)) {
+                return Driver.IDLE;
+            }
+        }
+        return failWithoutCode();
+    }
+
+    private synchronized boolean decideSqlTimeout() {
+        return sqlOverdue(ActivitySlots.GRACE) && decided.compareAndSet(false, true);
+    }
+
+    private Duration failWithoutCode() throws InterruptedException {
+        write(timeout());
+        finished = true;
+        return Duration.ZERO;
+    }
+
+    /** Interrupts the attempt of a terminated execution. It records nothing. */
+    synchronized void abort() {
+        if (decided.compareAndSet(false, true) && inCode != null) {
+            inCode.interrupt();
+        }
+    }
+
+    private void record(SqlSteps.Result result) throws InterruptedException {
+        if (decided.compareAndSet(false, true)) {
+            try {
+                write(result);
+            } catch (CommandRejectedException e) {
+                write(new SqlSteps.Failed(refused(e)));
+            }
+        }
+    }
+
+    private void write(SqlSteps.Result result) throws InterruptedException {
+        Throwable cause = result instanceof SqlSteps.Failed failed ? failed.cause() : null;
+        if (cause != null && worker.leader().stopping()) {
+            // The shutdown may have caused it, so the next leader repeats the attempt.
+            return;
+        }
+        JournalCommand.Timing timing = timing();
+        Optional<Duration> retry = cause == null
+                ? Optional.empty()
+                : type.retryAfter(
+                        attempt.attempt() - step.forgiven(),
+                        step.elapsed().plusMillis(timing.millis()),
+                        attempt.key(),
+                        cause);
+        Fault fault = cause == null ? null : type.fault(cause).masking(secrets);
+        JournalCommand.Attempted outcome = new JournalCommand.Attempted(
+                step.slot(),
+                type.name(),
+                attempt.attempt(),
+                result instanceof SqlSteps.Committed committed ? committed.result() : Bytes.EMPTY,
+                fault,
+                retry.map(Duration::toMillis).orElse(-1L),
+                step.arguments(),
+                timing);
+        if (step.pure() && cause == null && writer.held().hold(outcome)) {
+            held = Slot.pure(outcome, 0, worker.leader().token());
+        } else {
+            writer.write(outcome);
+        }
+        worker.engine().telemetry().attempted(type, cause == null);
+        if (cause != null && fault != null) {
+            Throwable logged = secrets.isEmpty() ? cause : Objects.requireNonNull(fault.recorded());
+            worker.engine().catalog().monitor().attemptFailed(type, attempt, logged, retry);
+        }
+    }
+}

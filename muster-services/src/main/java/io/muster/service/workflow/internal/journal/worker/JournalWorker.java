@@ -1,0 +1,391 @@
+package io.muster.service.workflow.internal.journal.worker;
+
+import io.muster.CommandRejectedException;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.Unreadable;
+import io.muster.service.queue.internal.Admission;
+import io.muster.service.queue.internal.TicketTable;
+import io.muster.service.sharding.internal.PartWorker;
+import io.muster.service.sharding.internal.ShardLeader;
+import io.muster.service.workflow.WorkflowParked;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.Ending;
+import io.muster.service.workflow.internal.Fault;
+import io.muster.service.workflow.internal.WorkflowMonitor;
+import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.JournalEngine;
+import io.muster.service.workflow.internal.journal.SensitiveFields;
+import io.muster.service.workflow.internal.journal.replay.ReplaySteps;
+import io.muster.service.workflow.internal.journal.replay.Unwind;
+import io.muster.service.workflow.internal.journal.state.ClosedStore;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalReply;
+import io.muster.service.workflow.internal.journal.state.JournalState;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.Notice;
+import io.muster.service.workflow.internal.journal.state.Origin;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.RunTickets;
+import io.muster.spi.Tracer;
+import java.lang.System.Logger.Level;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Gives a thread to each execution of one shard that can go on, while this node leads the shard. */
+public final class JournalWorker implements PartWorker {
+    private static final int THREADS_MAX = 512;
+
+    private final JournalEngine engine;
+    private final ClosedStore store;
+    private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
+    private final Map<Long, Wakeup> live = new HashMap<>();
+    private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
+    /** For each run, how many of its activities wait for a service. Such a run may be waiting for a queued one. */
+    private final Map<Long, Integer> blocked = new HashMap<>();
+
+    private final ResidentRuns residents = new ResidentRuns();
+    private final UnrunnableRuns unrunnable;
+    private volatile int reportedFields;
+
+    private record Found(RunKey key, Execution execution) {}
+
+    /** Creates the worker of one leader. */
+    public JournalWorker(
+            JournalEngine engine, ClosedStore store, ShardLeader<JournalState, JournalCommand, JournalReply> leader) {
+        this.engine = engine;
+        this.store = store;
+        this.leader = leader;
+        this.unrunnable = new UnrunnableRuns(
+                engine.catalog(), leader.node().host(), leader.shard().name());
+    }
+
+    JournalEngine engine() {
+        return engine;
+    }
+
+    ShardLeader<JournalState, JournalCommand, JournalReply> leader() {
+        return leader;
+    }
+
+    @Override
+    public void notice(Object notice) {
+        switch ((Notice) notice) {
+            case Notice.Ready ready -> offer(ready.serial());
+            case Notice.Started started -> engine.telemetry().started(started.type());
+            case Notice.Closed closed -> report(closed);
+            case Notice.CancelledAgain again ->
+                engine.catalog()
+                        .monitor()
+                        .cancelledAgain(again.key().type(), again.key().key());
+            case Notice.Large large ->
+                Driver.LOG.log(
+                        Level.WARNING,
+                        "MUSTER-0888 the journal of workflow " + large.key() + " is half full; it is parked at "
+                                + JournalTables.SLOTS_MAX + " steps or 4 MiB. Call continueAsNew");
+        }
+    }
+
+    private void report(Notice.Closed closed) {
+        RunKey key = closed.key();
+        WorkflowMonitor monitor = engine.catalog().monitor();
+        engine.telemetry().closed(key.type(), closed.state());
+        if (closed.state() == WorkflowState.FAILED) {
+            monitor.executionFailed(key.type(), key.key(), closed.failure(), closed.fault());
+        }
+        if (!closed.unread().isEmpty()) {
+            monitor.signalsUnread(key.type(), key.key(), closed.unread());
+        }
+    }
+
+    @Override
+    public void scan() {
+        store.allowance()
+                .filter(bytes -> !bytes.equals(
+                        leader.read(state -> state.tables().allowance.value())))
+                .ifPresent(
+                        bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
+        leader.read(state -> state.tables().running((key, run) -> !awaitsCode(key, run)))
+                .forEach(this::offer);
+        var unused = leader.read(state -> unrunnable.reportIdle(state.tables()));
+        if (engine.sql().compare(leader.rewind())) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
+        engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
+            // The rows in question are days old, so one view of the open runs serves the whole sweep.
+            Set<String> runs = open.updateAndGet(known ->
+                    known != null ? known : leader.read(state -> state.tables().unsettledRunNames()));
+            String run = step.substring(ActivityRun.SQL_PREFIX.length(), step.lastIndexOf(':'));
+            return runs == null || runs.contains(run) || !leader.active();
+        });
+    }
+
+    /** Returns whether this leader has already recorded that it lacks the code of a run, and still does. */
+    private boolean awaitsCode(RunKey key, Execution run) {
+        boolean awaits = run.token() == leader.token()
+                && !run.stall().isEmpty()
+                && engine.catalog().workflow(key.type()) == null;
+        if (awaits) {
+            unrunnable.reportLackOfCode(key, run);
+        }
+        return awaits && !unrunnable.cancelled(key, run);
+    }
+
+    /** Tells the shard which fields no node may show, before it stores a value that has one. */
+    void reportSensitiveFields() throws InterruptedException {
+        Set<String> known = engine.catalog().payloads().sensitiveFields();
+        if (known.size() > reportedFields) {
+            List<String> fields = List.copyOf(known);
+            for (JournalCommand.Mask mask : SensitiveFields.missing(
+                    fields, leader.read(state -> state.tables().attachments.sensitive()))) {
+                leader.write(mask);
+            }
+            reportedFields = fields.size();
+        }
+    }
+
+    /** Tells the queue of a rated slot, without waiting, that its holder begins now. */
+    void reportBegun(TicketTable.@Nullable Ticket ticket) {
+        if (ticket != null && ticket.phase() == TicketTable.Phase.GRANTED_RATED) {
+            leader.startHelper("muster-queue", () -> leader.write(new JournalCommand.Begun(ticket.id())));
+        }
+    }
+
+    private synchronized void offer(long serial) {
+        Wakeup wakeup = live.get(serial);
+        if (wakeup != null) {
+            wakeup.signal();
+        } else if (!engine.catalog().held()) {
+            queued.add(serial);
+            startQueued();
+        }
+    }
+
+    /** Counts the begin or the end of an activity's wait for a service. */
+    synchronized void blocked(long serial, boolean begins) {
+        blocked.merge(serial, begins ? 1 : -1, Integer::sum);
+        blocked.remove(serial, 0);
+        startQueued();
+    }
+
+    private void startQueued() {
+        while (live.size() - blocked.size() < THREADS_MAX && !queued.isEmpty()) {
+            long serial = queued.removeFirst();
+            Wakeup wakeup = new Wakeup(leader.node().host());
+            if (leader.start("muster-workflow", () -> serve(serial, wakeup))) {
+                live.put(serial, wakeup);
+            }
+        }
+    }
+
+    /** Returns whether a waiting run may keep its thread for a moment, which saves a replay. */
+    boolean mayLinger() {
+        synchronized (this) {
+            if (live.size() > THREADS_MAX / 2) {
+                return false;
+            }
+        }
+        return leader.accepting();
+    }
+
+    /** Returns whether a waiting run may keep its thread beyond that moment. */
+    boolean mayStay(Execution run) {
+        return leader.accepting() && residents.keep(run.serial(), run.length(), run.bytes());
+    }
+
+    private @Nullable Found runnable(long serial) {
+        return leader.<@Nullable Found>read(state -> {
+            RunKey key = state.tables().keyOf(serial);
+            Execution run = state.tables().run(serial);
+            return key != null && run != null && run.state() == WorkflowState.RUNNING ? new Found(key, run) : null;
+        });
+    }
+
+    private void serve(long serial, Wakeup wakeup) throws InterruptedException {
+        boolean replayed;
+        try {
+            Found found = runnable(serial);
+            replayed = found == null || take(found.key(), found.execution(), wakeup);
+        } finally {
+            synchronized (this) {
+                live.remove(serial);
+                startQueued();
+            }
+        }
+        // A notice that came while the thread was unwinding has woken no replay.
+        if (replayed && leader.accepting() && runnable(serial) != null) {
+            offer(serial);
+        }
+    }
+
+    /** Replays a run, or returns false if this node cannot. */
+    private boolean take(RunKey key, Execution run, Wakeup wakeup) throws InterruptedException {
+        WorkflowType type = engine.catalog().workflow(key.type());
+        int version = run.origin().spec().version();
+        if (type == null
+                || type.options().version() < version
+                || !engine.verifier().admits(key.type())) {
+            awaitCode(key, run, type);
+            return false;
+        }
+        boolean inherited = run.token() != leader.token();
+        Optional<ShardLeader.Permit> permit = inherited ? leader.admit(Long.toString(run.serial())) : Optional.empty();
+        RunWriter writer = new RunWriter(this, run, permit.orElse(null));
+        Admission admission = run.extras().given().admission();
+        if (admission != null && admission.scope() == Admission.Scope.EXECUTION) {
+            reportBegun(leader.<TicketTable.@Nullable Ticket>read(
+                    state -> state.tickets().find(run.serial(), RunTickets.EXECUTION)));
+        }
+        LiveSteps steps = new LiveSteps(this, type, key, run, writer, wakeup);
+        if (unrunnable.cancelled(key, run)) {
+            steps.abandon();
+        }
+        try {
+            Ending ending = inherited && permit.isEmpty()
+                    ? new Ending.Parked(
+                            ShardLeader.ATTEMPTS_MAX + " nodes in a row stopped while they ran its next step", null, -1)
+                    : replay(key, run, steps);
+            if (ending instanceof Ending.Parked parked && steps.mismatched() && awaitsNewerCode(key, run, parked)) {
+                return false;
+            }
+            Unreadable unreadable = steps.unreadable();
+            if (unreadable != null) {
+                unrunnable.report(key, unreadable.need(), unreadable.lacking());
+                leaveQueues(run);
+                ending = unrunnable.blocksScheduleForGood(key, run) ? failed(unreadable.getMessage()) : null;
+            } else if (ending instanceof Ending.Parked && UnrunnableRuns.blocksSchedule(run)) {
+                // A parked occurrence would stop its schedule, although the later ones may have another argument.
+                ending = type.misfit(Objects.requireNonNull(run.runInput()))
+                        .map(JournalWorker::failed)
+                        .orElse(ending);
+            }
+            if (ending instanceof Ending.Parked parked && steps.cancellationRefused()) {
+                ending = new Ending.Parked(
+                        ReplaySteps.CANCELLATION_REFUSED + parked.reason(), parked.cause(), parked.retry());
+            }
+            if (ending != null) {
+                steps.handOverValues();
+                writer.endsAt(steps.retryPoint());
+                finish(type, key, ending, writer);
+            }
+        } finally {
+            writer.releasePermit();
+            residents.release(run.serial());
+        }
+        return !steps.stalled();
+    }
+
+    private void awaitCode(RunKey key, Execution run, @Nullable WorkflowType type) throws InterruptedException {
+        int version = run.origin().spec().version();
+        String stall = "a leader that can run version " + version + " of this workflow; node '"
+                + leader.node().id() + "' "
+                + (type == null
+                        ? "lacks it"
+                        : type.options().version() < version ? "has an older one" : "has not verified its code");
+        if (type == null || type.options().version() < version) {
+            unrunnable.reportLackOfCode(key, run);
+        }
+        JournalCommand.End end = unrunnable.endWithoutCode(key, run);
+        if (end != null) {
+            new RunWriter(this, run, null).write(end);
+        } else {
+            letWait(run, stall);
+        }
+    }
+
+    private static Ending failed(String reason) {
+        return new Ending.Closed(WorkflowState.FAILED, Bytes.EMPTY, reason, null);
+    }
+
+    /** Lets a run wait instead of parking it, if a newer build may have written the steps that this one lacks. */
+    private boolean awaitsNewerCode(RunKey key, Execution run, Ending.Parked parked) throws InterruptedException {
+        Definition need = engine.catalog()
+                .waiting()
+                .builds()
+                .newer(Definition.workflow(key.type(), 0))
+                .orElse(null);
+        if (need == null || unrunnable.cancelled(key, run)) {
+            return false;
+        }
+        String lacking = "a newer build of '" + key.type() + "': " + Names.shown(parked.reason(), Fault.TEXT_MAX);
+        unrunnable.report(key, need, lacking);
+        letWait(run, lacking);
+        return true;
+    }
+
+    private void letWait(Execution run, String stall) throws InterruptedException {
+        if (!stall.equals(run.stall())) {
+            new RunWriter(this, run, null).write(new JournalCommand.Note(stall));
+        }
+        leaveQueues(run);
+    }
+
+    private void leaveQueues(Execution run) throws InterruptedException {
+        if (leader.read(state -> state.tickets().of(run.serial())).stream()
+                .anyMatch(ticket -> ticket.id().step() != RunTickets.EXECUTION)) {
+            new RunWriter(this, run, null).write(new JournalCommand.LeaveQueues());
+        }
+    }
+
+    private @Nullable Ending replay(RunKey key, Execution run, LiveSteps steps) throws InterruptedException {
+        engine.telemetry().replayed(run.length());
+        Tracer.Span span = engine.telemetry().replay(key, run);
+        Runnable deactivate = span.activate();
+        Ending ending = null;
+        try {
+            ending = steps.replay(leader.node().host());
+            steps.drain();
+            return ending;
+        } catch (Unwind terminated) {
+            return null;
+        } finally {
+            deactivate.run();
+            span.end(
+                    ending instanceof Ending.Parked parked
+                            ? parked.reason()
+                            : ending instanceof Ending.Closed closed && closed.state() == WorkflowState.FAILED
+                                    ? closed.failure()
+                                    : null);
+        }
+    }
+
+    private void finish(WorkflowType type, RunKey key, Ending ending, RunWriter writer) throws InterruptedException {
+        JournalCommand.Progress progress =
+                switch (ending) {
+                    case Ending.Closed end ->
+                        new JournalCommand.End(end.state(), end.result(), end.failure(), end.fault());
+                    case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
+                    case Ending.Parked parked ->
+                        new JournalCommand.Park(
+                                Names.shown(parked.reason(), 2 * Fault.TEXT_MAX),
+                                parked.retry(),
+                                parked.cause() == null ? null : Fault.detailed(parked.cause()));
+                };
+        try {
+            if (writer.write(progress) && ending instanceof Ending.Parked parked) {
+                engine.telemetry().parked(key.type());
+                engine.catalog().parked(new WorkflowParked(key.type(), key.key(), parked.reason()), parked.cause());
+            }
+        } catch (CommandRejectedException e) {
+            if (ending instanceof Ending.Parked) {
+                throw e;
+            }
+            finish(type, key, new Ending.Parked("its end was refused: " + e.getMessage(), e, -1), writer);
+        }
+    }
+}

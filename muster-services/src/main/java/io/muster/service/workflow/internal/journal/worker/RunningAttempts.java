@@ -1,0 +1,87 @@
+package io.muster.service.workflow.internal.journal.worker;
+
+import io.muster.service.internal.Driver;
+import io.muster.service.internal.Waits;
+import io.muster.service.workflow.internal.journal.state.Slot;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The attempts that one replay has started, by slot. Only the run's thread uses this class. */
+final class RunningAttempts {
+    private final Map<Integer, ActivityRun> running = new TreeMap<>();
+
+    /** Why attempts have not run. The run is parked once it depends on one of them. */
+    private final TreeMap<Integer, String> refusals = new TreeMap<>();
+
+    private int heldAt = -1;
+    private @Nullable Slot held;
+
+    void put(int slot, ActivityRun attempt) {
+        running.put(slot, attempt);
+    }
+
+    void remove(int slot) {
+        running.remove(slot);
+    }
+
+    boolean contains(int slot) {
+        return running.containsKey(slot);
+    }
+
+    boolean isEmpty() {
+        return running.isEmpty();
+    }
+
+    boolean waitForSlot() {
+        return running.values().stream().anyMatch(ActivityRun::waitsForSlot);
+    }
+
+    void abort() {
+        running.values().forEach(ActivityRun::abort);
+    }
+
+    boolean refused(int slot) {
+        return refusals.containsKey(slot);
+    }
+
+    /** Returns why a run that waits for a slot must be parked, or null. */
+    @Nullable
+    String refusalFor(int slot) {
+        String own = refusals.get(slot);
+        return own == null && !refusals.isEmpty() && running.isEmpty()
+                ? refusals.firstEntry().getValue()
+                : own;
+    }
+
+    /** Returns the row of the latest pure step, if it has this slot and has finished without an entry. */
+    @Nullable
+    Slot held(int slot) {
+        return slot == heldAt ? held : null;
+    }
+
+    void forgetRefusals() {
+        refusals.clear();
+    }
+
+    /** Forgets finished attempts, enforces timeouts, and returns the time until the next of those. */
+    Duration supervise() throws InterruptedException {
+        Duration next = Driver.IDLE;
+        for (var each = running.entrySet().iterator(); each.hasNext(); ) {
+            Map.Entry<Integer, ActivityRun> entry = each.next();
+            ActivityRun activity = entry.getValue();
+            next = Waits.min(next, activity.enforceTimeout());
+            if (activity.finished()) {
+                Optional.ofNullable(activity.refusal()).ifPresent(why -> refusals.put(entry.getKey(), why));
+                if (activity.held() != null) {
+                    heldAt = entry.getKey();
+                    held = activity.held();
+                }
+                each.remove();
+            }
+        }
+        return next;
+    }
+}

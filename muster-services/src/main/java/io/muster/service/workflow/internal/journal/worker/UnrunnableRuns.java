@@ -1,0 +1,105 @@
+package io.muster.service.workflow.internal.journal.worker;
+
+import io.muster.Host;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.state.Execution;
+import io.muster.service.workflow.internal.journal.state.JournalCommand;
+import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import io.muster.service.workflow.internal.journal.state.ScheduleRef;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the runs of one shard that this node's build cannot run, and decides when one stops waiting. */
+final class UnrunnableRuns {
+
+    private static final Duration SEARCH_EVERY = Duration.ofSeconds(30);
+
+    private final WaitingWork waiting;
+    private final String shard;
+    private final Host host;
+    private final WorkflowCatalog catalog;
+    private List<RunKey> idle = List.of();
+    private long nextSearch;
+
+    UnrunnableRuns(WorkflowCatalog catalog, Host host, String shard) {
+        this.catalog = catalog;
+        this.host = host;
+        this.nextSearch = Waits.deadline(host, SEARCH_EVERY);
+        this.waiting = catalog.waiting();
+        this.shard = shard;
+    }
+
+    private static String name(RunKey key) {
+        return "workflow " + key.type() + "/" + key.key();
+    }
+
+    void report(RunKey key, Definition need, String lacking) {
+        waiting.report(name(key), shard, need, lacking);
+    }
+
+    void reportLackOfCode(RunKey key, Execution run) {
+        int version = run.origin().spec().version();
+        // A run that has nothing to do yet is no reason to move its shard.
+        String place = run.state() == WorkflowState.RUNNING ? shard : "";
+        waiting.report(
+                name(key),
+                place,
+                Definition.workflow(key.type(), version),
+                "version " + version + " of '" + key.type() + "'");
+    }
+
+    /** Reports the runs without code that wait for a timer or a signal. Returns their number. */
+    synchronized int reportIdle(JournalTables tables) {
+        if (!catalog.held() && !Waits.left(host, nextSearch).isPositive()) {
+            nextSearch = Waits.deadline(host, SEARCH_EVERY);
+            idle = tables.keys(List.of(WorkflowState.WAITING));
+        }
+        List<RunKey> still = new ArrayList<>();
+        for (RunKey key : idle) {
+            Execution run = tables.find(key);
+            WorkflowType type = catalog.workflow(key.type());
+            if (run != null
+                    && run.state() == WorkflowState.WAITING
+                    && (type == null
+                            || type.options().version() < run.origin().spec().version())) {
+                reportLackOfCode(key, run);
+                still.add(key);
+            }
+        }
+        idle = still;
+        return still.size();
+    }
+
+    /** Returns whether a run is cancelled, and no member has the code that would act on that. */
+    boolean cancelled(RunKey key, Execution run) {
+        return run.cancel() != Execution.Cancel.NONE && !run.undoes() && waiting.stranded(name(key));
+    }
+
+    /** Returns the end of a cancelled run of which this node can run nothing, or null if it goes on waiting. */
+    JournalCommand.@Nullable End endWithoutCode(RunKey key, Execution run) {
+        String text = "cancelled; no node has its code, so no compensation has run";
+        return cancelled(key, run) ? new JournalCommand.End(WorkflowState.CANCELLED, Bytes.EMPTY, text, null) : null;
+    }
+
+    /** Returns whether no member can run an occurrence, which keeps the later ones of its schedule from starting. */
+    boolean blocksScheduleForGood(RunKey key, Execution run) {
+        return blocksSchedule(run) && waiting.stranded(name(key));
+    }
+
+    /** Returns whether a schedule waits for a run that has nothing to compensate. */
+    static boolean blocksSchedule(Execution run) {
+        ScheduleRef schedule = run.extras().given().schedule();
+        return schedule != null
+                && schedule.waits()
+                && (run.length() == 0 || run.extras().given().isJob());
+    }
+}
