@@ -6,7 +6,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.SqlSteps;
-import io.muster.service.workflow.internal.ActivitySlots;
+import io.muster.service.workflow.internal.ActivityPermits;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.WorkflowCatalog;
@@ -36,8 +36,8 @@ final class ActivityHost implements DynamicActivity {
 
     private static final Duration SEAL_TIMEOUT = Duration.ofSeconds(5);
 
-    /** An attempt that waits longer for a slot goes back to Temporal, whose own timeout is running. */
-    private static final Duration SLOT_WAIT_MAX = Duration.ofSeconds(30);
+    /** An attempt that waits longer for a permit goes back to Temporal, whose own timeout is running. */
+    private static final Duration PERMIT_WAIT_MAX = Duration.ofSeconds(30);
 
     private final Host host;
     private final String node;
@@ -84,9 +84,9 @@ final class ActivityHost implements DynamicActivity {
                 new RunningAttempt(call, type, catalog, host, context.getHeartbeatDetails(byte[].class));
         CompletableFuture<Boolean> admitted = new CompletableFuture<>();
         CompletableFuture<SqlSteps.Result> done = new CompletableFuture<>();
-        Thread code = host.start("muster-activity", () -> done.complete(inSlot(attempt, row, admitted)));
+        Thread code = host.start("muster-activity", () -> done.complete(withPermit(attempt, row, admitted)));
         try {
-            awaitSlot(attempt, context, admitted);
+            awaitPermit(attempt, context, admitted);
             return switch (supervise(attempt, context, code, done)) {
                 case SqlSteps.Committed committed -> committed.result().array();
                 case SqlSteps.Failed failed -> {
@@ -117,13 +117,13 @@ final class ActivityHost implements DynamicActivity {
         return ApplicationFailure.newFailure("another node, for activity '" + activity + "'", STALLED);
     }
 
-    /** Runs the attempt once it has a slot, unless its supervisor has given up by then. */
-    private SqlSteps.Result inSlot(RunningAttempt attempt, String row, CompletableFuture<Boolean> admitted) {
+    /** Runs the attempt once it has a permit, unless its supervisor has given up by then. */
+    private SqlSteps.Result withPermit(RunningAttempt attempt, String row, CompletableFuture<Boolean> admitted) {
         try {
-            ActivitySlots.Holder holder = new ActivitySlots.Holder(
+            ActivityPermits.Holder holder = new ActivityPermits.Holder(
                     attempt.type.name(), attempt.call.workflowKey(), attempt::givenUp, intake::blocked, thread -> {});
-            ActivitySlots.Slot slot = catalog.monitor().slots().acquire(holder);
-            try (slot) {
+            ActivityPermits.Permit permit = catalog.monitor().permits().acquire(holder);
+            try (permit) {
                 if (stopping || !admitted.complete(true)) {
                     return new SqlSteps.Stalled("the attempt has not begun");
                 }
@@ -136,12 +136,12 @@ final class ActivityHost implements DynamicActivity {
     }
 
     /** The heartbeats tell {@code describe()} what the attempt waits for. */
-    private void awaitSlot(
+    private void awaitPermit(
             RunningAttempt attempt, ActivityExecutionContext context, CompletableFuture<Boolean> admitted)
             throws InterruptedException {
-        long deadline = Waits.deadline(host, SLOT_WAIT_MAX);
+        long deadline = Waits.deadline(host, PERMIT_WAIT_MAX);
         while (!Waits.done(host, admitted, HEARTBEAT.dividedBy(2))) {
-            String wait = catalog.monitor().slots().describeWait(node);
+            String wait = catalog.monitor().permits().describeWait(node);
             if ((stopping || !Waits.left(host, deadline).isPositive()) && admitted.complete(false)) {
                 throw stopping ? handOver(attempt.type.name()) : ApplicationFailure.newFailure(wait, STALLED);
             }
@@ -167,7 +167,7 @@ final class ActivityHost implements DynamicActivity {
         attempt.giveUp();
         code.interrupt();
         // A result does not count now: the code may answer the interrupt by returning, with its work half done.
-        var unused = beatUntil(done, attempt, context, ActivitySlots.GRACE);
+        var unused = beatUntil(done, attempt, context, ActivityPermits.GRACE);
         return new SqlSteps.Failed(new TimeoutException("the attempt did not finish within " + timeout));
     }
 

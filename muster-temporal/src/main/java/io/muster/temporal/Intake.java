@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  * waits for a service does not count, because it may wait for one of those others. This class is thread-safe.
  */
 final class Intake implements SlotSupplier<ActivitySlotInfo> {
-    /** Each open poll holds a permit, and a few attempts stand ready for the next free activity slot. */
+    /** Each open poll holds a permit, and a few attempts stand ready for the next free activity permit. */
     private static final int SPARE = 16;
 
     private final ArrayDeque<CompletableFuture<SlotPermit>> polls = new ArrayDeque<>();

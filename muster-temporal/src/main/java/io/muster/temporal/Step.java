@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One slot of a run, in memory. A replay of Temporal's history builds it again. */
+/** One step of a run, in memory. A replay of Temporal's history builds it again. */
 final class Step {
     final int slot;
     final HistoryEntry.Kind kind;

@@ -113,7 +113,7 @@ final class Stored {
     /**
      * The description of a run, which it updates before each wait and at its end. It has the result if the run has
      * completed after a cancellation, because the SDK then closes the run as cancelled and drops the result.
-     * {@code compensationsFrom} is the slot of the first compensation plus one, or 0.
+     * {@code compensationsFrom} is the position of the first compensation plus one, or 0.
      */
     record Progress(
             Origin origin,
@@ -153,7 +153,7 @@ final class Stored {
         }
     }
 
-    /** Returns the slot in the key of an activity or a child. */
+    /** Returns the position in the key of an activity or a child. */
     static int slotOf(String stepKey) {
         return Integer.parseInt(stepKey.substring(stepKey.lastIndexOf(':') + 1));
     }

@@ -60,7 +60,7 @@ final class TemporalSteps implements Steps {
     private int next;
     private int shieldedAt = -1;
 
-    /** The slot of the cancellation that took the place of parking, or -1. */
+    /** The position of the cancellation that took the place of parking, or -1. */
     private int cancelledAt = -1;
 
     private String status = "";
@@ -107,7 +107,7 @@ final class TemporalSteps implements Steps {
         }
     }
 
-    /** Takes the next slot, and begins its step unless the code passes it again after a resumption. */
+    /** Takes the next position, and begins its step unless the code passes it again after a resumption. */
     private int claim(Kind kind, String name, Consumer<Step> begin) {
         check();
         int slot = next++;

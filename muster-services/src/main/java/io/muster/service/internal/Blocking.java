@@ -3,8 +3,8 @@ package io.muster.service.internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the owner of a thread when that thread waits for a service. An activity gives up its slot meanwhile, because
- * the work that it waits for may need that slot.
+ * Tells the owner of a thread when that thread waits for a service. An activity gives up its permit meanwhile, because
+ * the work that it waits for may need that permit.
  */
 public final class Blocking {
     private static final ThreadLocal<@Nullable Listener> LISTENER = new ThreadLocal<>();

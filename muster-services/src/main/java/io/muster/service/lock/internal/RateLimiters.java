@@ -74,7 +74,7 @@ final class RateLimiters {
         };
     }
 
-    /** An activity gives up its slot meanwhile, as in any wait for a service. */
+    /** An activity gives up its permit meanwhile, as in any wait for a service. */
     private void sleep(Duration delay) throws InterruptedException {
         if (delay.isPositive()) {
             Blocking.during(() -> {

@@ -6,7 +6,7 @@ import io.muster.service.sharding.internal.ShardId;
  * The place that some work asks for in a queue.
  *
  * @param queue the name of the queue; empty if the claim only passes its key and priority on
- * @param home the number of the shard that grants the queue's slots
+ * @param home the number of the shard that grants the queue's permits
  * @param key the queue key, or empty
  * @param priority higher ones go first
  */

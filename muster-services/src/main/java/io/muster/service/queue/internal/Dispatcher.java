@@ -24,14 +24,14 @@ final class Dispatcher {
     /** The keys that have a waiting ticket and are within their own limits. */
     private final TreeSet<Key> eligible = new TreeSet<>(BY_TURN);
 
-    /** The tickets that have a slot. */
+    /** The tickets that have a permit. */
     final TreeSet<TicketId> holders = new TreeSet<>();
 
-    /** The rows of the permits that have not returned. */
+    /** The rows of the credits that have not returned. */
     final TreeSet<QueueState.Spent> spent = new TreeSet<>();
 
-    /** The permits of the whole queue that are granted, or have not returned. */
-    long permits;
+    /** The credits of the whole queue that are granted, or have not returned. */
+    long credits;
 
     private @Nullable QueueLimits limits;
 
@@ -41,7 +41,7 @@ final class Dispatcher {
         final TreeSet<Place> waiting = new TreeSet<>();
         long turn;
         long running;
-        long permits;
+        long credits;
 
         Key(String name) {
             this.name = name;
@@ -61,7 +61,7 @@ final class Dispatcher {
         change.accept(key);
         if (mayStart(key)) {
             eligible.add(key);
-        } else if (!key.hasTickets() && key.turn == 0 && key.permits == 0) {
+        } else if (!key.hasTickets() && key.turn == 0 && key.credits == 0) {
             keys.remove(name);
         }
     }
@@ -69,11 +69,11 @@ final class Dispatcher {
     private boolean mayStart(Key key) {
         return limits != null
                 && !key.waiting.isEmpty()
-                && within(key.running, limits.keyConcurrency(), key.permits, limits.keyRate());
+                && within(key.running, limits.keyConcurrency(), key.credits, limits.keyRate());
     }
 
-    private static boolean within(long running, int concurrency, long permits, @Nullable Rate rate) {
-        return (concurrency == 0 || running < concurrency) && (rate == null || permits < rate.permits());
+    private static boolean within(long running, int concurrency, long credits, @Nullable Rate rate) {
+        return (concurrency == 0 || running < concurrency) && (rate == null || credits < rate.permits());
     }
 
     /** Sets the limits; without any, no ticket is chosen. */
@@ -83,10 +83,10 @@ final class Dispatcher {
         keys.values().stream().filter(this::mayStart).forEach(eligible::add);
     }
 
-    /** Returns the ticket that gets the next slot, or null if there is no such ticket or no slot. */
+    /** Returns the ticket that gets the next permit, or null if there is no such ticket or no permit. */
     @Nullable
     TicketId next() {
-        boolean free = limits != null && within(holders.size(), limits.concurrency(), permits, limits.rate());
+        boolean free = limits != null && within(holders.size(), limits.concurrency(), credits, limits.rate());
         return free && !eligible.isEmpty() ? eligible.first().waiting.first().id() : null;
     }
 

@@ -5,7 +5,7 @@ import io.muster.service.sharding.internal.ShardId;
 import java.util.List;
 
 /**
- * A slot for a ticket.
+ * A permit for a ticket.
  *
  * @param id the ticket
  * @param rated whether it counts against a rate, so that its holder must report when it has begun

@@ -83,7 +83,7 @@ public final class QueueClient implements Queues {
         return layout.locate(ShardId.DEFAULT_GROUP, Claim.HOME_TYPE, queue);
     }
 
-    /** Returns the shard that grants the slots of a queue. */
+    /** Returns the shard that grants the permits of a queue. */
     public ShardId home(String queue) {
         return home(client.layout(), queue);
     }

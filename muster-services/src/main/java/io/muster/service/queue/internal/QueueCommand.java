@@ -22,15 +22,15 @@ public sealed interface QueueCommand {
     @Added(level = 2)
     record Delete(String queue) implements QueueCommand {}
 
-    /** Adds a ticket, unless it is known. After a recovery, {@code granted} reports a slot that the home has lost. */
+    /** Adds a ticket, unless it is known. After a recovery, {@code granted} reports a permit that the home has lost. */
     @Added(level = 2)
     record Offer(TicketId id, Claim claim, long order, boolean granted) implements QueueCommand {}
 
-    /** Reports that the holder of a rated slot has begun. */
+    /** Reports that the holder of a rated permit has begun. */
     @Added(level = 2)
     record Begun(TicketId id) implements QueueCommand {}
 
-    /** Removes a ticket, whether it waits or has a slot. */
+    /** Removes a ticket, whether it waits or has a permit. */
     @Added(level = 2)
     record Release(TicketId id, boolean neverBegun) implements QueueCommand {}
 

@@ -24,10 +24,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants the slots of the queues whose home is one shard.
+ * Grants the permits of the queues whose home is one shard.
  *
- * <p>A permit of a rate is in use from its grant until one period after its holder has reported its start. No window of
- * that length therefore has too many starts, however long a grant takes to arrive.
+ * <p>A rate has one credit for each start that it allows. A credit is in use from its grant until one period after its
+ * holder has reported its start. No window of that length therefore has too many starts, however long a grant takes to
+ * arrive.
  */
 public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Reply> {
     /** The part as clients and other parts name it. The shards declare {@link #part}. */
@@ -37,7 +38,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
 
     private static final int GRANTS_PER_ENTRY = 1000;
 
-    /** Permits return in this many steps a period, which bounds the rows and the ticks of a rate. */
+    /** Credits return in this many steps a period, which bounds the rows and the ticks of a rate. */
     private static final int STEPS_PER_PERIOD = 50;
 
     private final Grant.Sender sender;
@@ -59,14 +60,14 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
 
     enum Phase {
         WAITING,
-        /** It has a slot and a permit, and has not reported its start. */
+        /** It has a permit and a credit, and has not reported its start. */
         STARTING,
         RUNNING
     }
 
     record Ticket(Claim claim, long order, Phase phase) {}
 
-    /** Permits that return at a time: those of a key, or with a null key those of the whole queue. */
+    /** Credits that return at a time: those of a key, or with a null key those of the whole queue. */
     record Spent(String queue, @Nullable String key, long until) implements Comparable<Spent> {
         private static final Comparator<Spent> ORDER = Comparator.comparingLong(Spent::until)
                 .thenComparing(spent -> spent.key() == null ? "" : "=" + spent.key())
@@ -107,9 +108,9 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
             int more = (after == null ? 0 : after) - (before == null ? 0 : before);
             include(dispatcher.spent, row, after != null);
             if (row.key() == null) {
-                dispatcher.permits += more;
+                dispatcher.credits += more;
             } else {
-                dispatcher.change(row.key(), key -> key.permits += more);
+                dispatcher.change(row.key(), key -> key.credits += more);
             }
         }));
     }
@@ -129,10 +130,10 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
     }
 
     private static void count(Dispatcher dispatcher, TicketId id, Ticket ticket, int sign) {
-        int permits = ticket.phase() == Phase.STARTING ? sign : 0;
-        dispatcher.permits += permits;
+        int credits = ticket.phase() == Phase.STARTING ? sign : 0;
+        dispatcher.credits += credits;
         dispatcher.change(ticket.claim().key(), key -> {
-            key.permits += permits;
+            key.credits += credits;
             if (ticket.phase() == Phase.WAITING) {
                 include(key.waiting, new Place(ticket.claim().priority(), ticket.order(), id), sign > 0);
             } else {
@@ -190,7 +191,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         }
         settings.put(queue, next);
         Dispatcher dispatcher = dispatchers.get(queue);
-        // A permit of a rate for a day must not hold up the rate for a second that replaces it.
+        // A credit of a rate for a day must not hold up the rate for a second that replaces it.
         for (Spent row : dispatcher == null ? List.<Spent>of() : List.copyOf(dispatcher.spent)) {
             Rate rate = row.key() == null ? next.limits().rate() : next.limits().keyRate();
             if (rate == null || row.until() > returnTime(rate, context)) {
@@ -235,11 +236,11 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         spend(claim.queue(), claim.key(), 1, limits.keyRate(), context);
     }
 
-    private void spend(String queue, @Nullable String key, int permits, @Nullable Rate rate, PartContext<?> context) {
+    private void spend(String queue, @Nullable String key, int credits, @Nullable Rate rate, PartContext<?> context) {
         if (rate != null) {
             Spent row = new Spent(queue, key, returnTime(rate, context));
             Integer before = spent.find(row);
-            spent.put(row, permits + (before == null ? 0 : before));
+            spent.put(row, credits + (before == null ? 0 : before));
             if (before == null) {
                 timers.set(row, Instant.ofEpochMilli(row.until()));
             }

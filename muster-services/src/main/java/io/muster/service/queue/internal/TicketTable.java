@@ -38,13 +38,13 @@ public final class TicketTable {
         BACKLOG,
         OFFERED,
         GRANTED,
-        /** It has a rated slot, and has not reported that it has begun. */
+        /** It has a rated permit, and has not reported that it has begun. */
         GRANTED_RATED,
         BEGUN_RATED
     }
 
     /**
-     * A request for a slot.
+     * A request for a permit.
      *
      * @param id its identity
      * @param claim its queue
@@ -54,12 +54,12 @@ public final class TicketTable {
      * @param token the shard's token at the latest change
      */
     public record Ticket(TicketId id, Claim claim, long order, long since, Phase phase, long token) {
-        /** Returns whether the work has its slot. */
+        /** Returns whether the work has its permit. */
         public boolean granted() {
             return phase != Phase.BACKLOG && phase != Phase.OFFERED;
         }
 
-        /** Returns whether the slot allows a leader to begin. A rated one allows only one start. */
+        /** Returns whether the permit allows a leader to begin. A rated one allows only one start. */
         public boolean admits(long leader) {
             return phase == Phase.GRANTED || (granted() && token == leader);
         }
@@ -218,7 +218,7 @@ public final class TicketTable {
         return true;
     }
 
-    /** Records that the holder of a rated slot has begun. Its permit returns one period from now. */
+    /** Records that the holder of a rated permit has begun. Its credit returns one period from now. */
     public void begun(TicketId id, PartContext<?> context) {
         Ticket ticket = tickets.find(Step.of(id));
         if (ticket != null && ticket.id().equals(id) && ticket.phase() == Phase.GRANTED_RATED) {
@@ -232,7 +232,7 @@ public final class TicketTable {
         release(serial, step, false, context);
     }
 
-    /** Like {@link #release}, for work that the present leader has not begun. Its permit returns at once. */
+    /** Like {@link #release}, for work that the present leader has not begun. Its credit returns at once. */
     public void releaseUnused(long serial, int step, PartContext<?> context) {
         release(serial, step, true, context);
     }

@@ -1,5 +1,5 @@
 /**
- * Queues. Waiting work has a ticket in its own shard, and the home shard of its queue grants the slots.
+ * Queues. Waiting work has a ticket in its own shard, and the home shard of its queue grants the permits.
  *
  * <p>This package is internal: it may change in any release.
  */

@@ -18,7 +18,7 @@ public sealed interface Ending {
     /** The execution continues with a new run. */
     record Continued(Bytes input) implements Ending {}
 
-    /** The execution must be parked; {@code retry} is the slot of a failed compensation, or -1. */
+    /** The execution must be parked; {@code retry} is the position of a failed compensation, or -1. */
     record Parked(String reason, @Nullable Throwable cause, int retry) implements Ending {}
 
     /** Returns this ending with the values of sensitive fields masked in its texts, which exceptions may quote. */

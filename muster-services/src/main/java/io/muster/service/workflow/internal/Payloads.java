@@ -244,20 +244,20 @@ public final class Payloads {
         }
     }
 
-    /** Encodes slot numbers. */
+    /** Encodes the positions of steps. */
     public static Bytes ofSlots(List<Integer> slots) {
         ByteBuffer buffer = ByteBuffer.allocate(Integer.BYTES * slots.size());
         slots.forEach(buffer::putInt);
         return Bytes.of(buffer.array());
     }
 
-    /** Returns the name of a wait for the first of some slots. */
+    /** Returns the name of a wait for the first of some steps. */
     public static String nameOf(List<Integer> slots) {
         String all = slots.stream().map(String::valueOf).collect(Collectors.joining(","));
         return all.length() <= 40 ? all : slots.size() + " slots #" + Integer.toHexString(slots.hashCode());
     }
 
-    /** Decodes slot numbers. */
+    /** Decodes the positions of steps. */
     public static int[] slots(Bytes bytes) {
         int[] slots = new int[bytes.size() / Integer.BYTES];
         ByteBuffer.wrap(bytes.array()).asIntBuffer().get(slots);

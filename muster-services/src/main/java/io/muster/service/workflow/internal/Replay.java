@@ -88,7 +88,7 @@ final class Replay {
                         "a compensation threw "
                                 + Fault.of(context.failures().failedStep(e)).text() + "; it follows: " + failure,
                         e,
-                        context.failures().compensationSlot(e));
+                        context.failures().compensationStep(e));
             }
         }
         return new Ending.Closed(state, Bytes.EMPTY, failure, fault);

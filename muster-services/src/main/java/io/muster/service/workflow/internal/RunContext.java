@@ -46,7 +46,7 @@ final class RunContext implements WorkflowContext {
     private final ArrayDeque<Compensation> compensations = new ArrayDeque<>();
     private final TreeMap<Integer, Task<?>> unjoined = new TreeMap<>();
     private final StepFailures failures = new StepFailures();
-    /** The slots that lost an {@code any}, or that the code has cancelled. */
+    /** The steps that lost an {@code any}, or that the code has cancelled. */
     private final Set<Integer> unwanted = new HashSet<>();
 
     private final CodeWatchdog.Watch watch;
@@ -458,7 +458,7 @@ final class RunContext implements WorkflowContext {
 
     /** Tells the engine which step, if any, has caused an exception of the code. */
     void threw(Exception thrown) {
-        steps.threw(failures.slotAmongCauses(thrown));
+        steps.threw(failures.stepAmongCauses(thrown));
     }
 
     private final class Step<T extends @Nullable Object> implements Task<T> {

@@ -54,8 +54,8 @@ final class StepFailures {
         return thrown;
     }
 
-    /** Returns the slot of the step whose failure an exception is or has among its causes, or -1. */
-    int slotAmongCauses(Exception thrown) {
+    /** Returns the position of the step whose failure an exception is or has among its causes, or -1. */
+    int stepAmongCauses(Exception thrown) {
         Throwable inner = thrown;
         for (int depth = 0; inner != null && depth < WRAPPERS_MAX; depth++, inner = inner.getCause()) {
             Integer slot = slots.get(inner);
@@ -66,8 +66,8 @@ final class StepFailures {
         return -1;
     }
 
-    /** Returns the slot of the compensating activity whose failure an exception is or wraps, or -1. */
-    int compensationSlot(Exception failure) {
+    /** Returns the position of the compensating activity whose failure an exception is or wraps, or -1. */
+    int compensationStep(Exception failure) {
         return failedCompensations.getOrDefault(failure, failedCompensations.getOrDefault(failure.getCause(), -1));
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The durable operations of one run, as an engine provides them to the thread that replays it. All waits of workflow
- * code happen here. A step is named by its slot, which counts the calls that add one.
+ * code happen here. A step is named by its position, which counts the calls that add one.
  *
  * <p>Any method may throw an {@link Error} to unwind the thread; all later calls must then throw it too. Until {@link
  * #shield}, each cancellation is delivered once: as a {@code CancelledException} from a call that would add a step, or
@@ -60,7 +60,7 @@ public interface Steps {
      */
     boolean recordedByFirstRelease(String name);
 
-    /** Starts an activity with its retries, and returns its slot. */
+    /** Starts an activity with its retries, and returns its position. */
     int activity(ActivityType type, Bytes arguments);
 
     /** Like {@link #activity}, for a step that the code joins before it does anything else. */
@@ -68,13 +68,13 @@ public interface Steps {
         return activity(type, arguments);
     }
 
-    /** Starts a timer, and returns its slot. */
+    /** Starts a timer, and returns its position. */
     int timer(Duration duration);
 
-    /** Starts a child, and returns its slot. */
+    /** Starts a child, and returns its position. */
     int child(WorkflowType type, Bytes input);
 
-    /** Waits for the step in a slot. */
+    /** Waits for a step. */
     Result join(int slot);
 
     /** Starts a timer and waits for it. */
@@ -82,7 +82,7 @@ public interface Steps {
 
     /**
      * Waits for the oldest unread signal of a name, with or without a limit. A signal for which {@code mismatch} gives
-     * a reason is set aside in a slot of its own, unless an earlier release has already passed it to the code.
+     * a reason is set aside as a step of its own, unless an earlier release has already passed it to the code.
      */
     Result signal(String name, @Nullable Duration limit, Function<Bytes, @Nullable String> mismatch);
 
@@ -104,7 +104,7 @@ public interface Steps {
     @Nullable
     String cancelInsteadOfParking();
 
-    /** Waits for the first of some steps; the value is the {@linkplain Payloads#ofSlots slot} of the winner. */
+    /** Waits for the first of some steps; the value is the {@linkplain Payloads#ofSlots position} of the winner. */
     Result any(List<Integer> slots);
 
     /** Returns the error that unwinds a run for which this node lacks something. It is replayed later. */

@@ -45,7 +45,7 @@ public interface StoredExecution {
         return List.of();
     }
 
-    /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
+    /** Continues a failed or parked execution from a position, or from its failed step if that is -1. */
     void retry(int slot, boolean anew);
 
     /** Returns the steps that {@link #retry} would run again, or throws what it would throw. */

@@ -27,7 +27,7 @@ public final class WorkflowMonitor {
     private final MusterNode node;
     private final WorkflowCatalog catalog;
     private final LogLimiter log;
-    private final ActivitySlots slots;
+    private final ActivityPermits permits;
     private final CodeWatchdog watchdog;
     private final Driver driver;
     private final String startedAt;
@@ -47,23 +47,23 @@ public final class WorkflowMonitor {
         BurstThrottle throttle = realTime
                 ? new BurstThrottle(node.host(), node.config().get(ServiceKeys.WORKFLOW_BURST_ACTIVITIES), driver::wake)
                 : BurstThrottle.unlimited(node.host());
-        this.slots = new ActivitySlots(node.host(), capacity, throttle);
+        this.permits = new ActivityPermits(node.host(), capacity, throttle);
         this.watchdog = new CodeWatchdog(node.host(), this::blocked);
         if (node.config().client()) {
             return;
         }
-        node.telemetry().gauge("muster_activities_running", slots::used);
-        node.telemetry().gauge("muster_activities_waiting", slots::waiting);
-        node.telemetry().gauge("muster_activities_abandoned", slots::abandoned);
+        node.telemetry().gauge("muster_activities_running", permits::used);
+        node.telemetry().gauge("muster_activities_waiting", permits::waiting);
+        node.telemetry().gauge("muster_activities_abandoned", permits::abandoned);
         driver.start(() -> {
-            slots.abandonOverdue(this::abandoned);
+            permits.abandonOverdue(this::abandoned);
             return Waits.min(watchdog.look(), throttle.sample());
         });
     }
 
-    /** Returns the slots of this node's activities. */
-    public ActivitySlots slots() {
-        return slots;
+    /** Returns the permits of this node's activities. */
+    public ActivityPermits permits() {
+        return permits;
     }
 
     Host host() {
@@ -112,13 +112,13 @@ public final class WorkflowMonitor {
                 StackTraces.unwrap(cause));
     }
 
-    private void abandoned(ActivitySlots.Holder attempt, Throwable where) {
+    private void abandoned(ActivityPermits.Holder attempt, Throwable where) {
         log.warn(
                 "MUSTER-0905" + attempt.activity(),
                 "MUSTER-0905 activity '" + attempt.activity() + "' of workflow " + attempt.workflowKey()
-                        + " has ignored its interrupt for " + ActivitySlots.GRACE.toSeconds()
-                        + " s, and its thread is abandoned. This node has " + slots.abandoned()
-                        + " such threads, and those beyond " + slots.abandonedMax()
+                        + " has ignored its interrupt for " + ActivityPermits.GRACE.toSeconds()
+                        + " s, and its thread is abandoned. This node has " + permits.abandoned()
+                        + " such threads, and those beyond " + permits.abandonedMax()
                         + " keep their activity slots. Give the call that hangs a timeout, and restart the node to end"
                         + " them",
                 where);

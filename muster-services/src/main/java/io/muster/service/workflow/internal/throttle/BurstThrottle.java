@@ -63,7 +63,7 @@ public final class BurstThrottle {
             this.activity = activity;
         }
 
-        /** Reports that the attempt has a slot. Before that its thread says nothing about the activity. */
+        /** Reports that the attempt has a permit. Before that its thread says nothing about the activity. */
         public void begin() {
             begunAt = host.nanoTime();
         }

@@ -113,7 +113,7 @@ final class Observations {
         int beforeFailure = withdrawalsBefore.getOrDefault(failed, withdrawals.size());
         withdrawals.descendingMap().forEach((slot, withdrawal) -> {
             if (all.size() < max) {
-                // A cancellation takes no slot, so one that preceded the failure is counted with the step before it.
+                // A cancellation is no step, so one that preceded the failure is counted with the step before it.
                 all.merge(slot, withdrawal.calls() - (withdrawal.number() < beforeFailure ? 1 : 0), Math::min);
             }
         });

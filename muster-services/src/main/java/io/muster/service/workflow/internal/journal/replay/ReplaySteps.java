@@ -98,7 +98,7 @@ public abstract class ReplaySteps implements Steps {
         return execution().length();
     }
 
-    /** Returns the row of a slot, or null. */
+    /** Returns the row of a step, or null. */
     protected abstract @Nullable Slot recorded(int slot);
 
     /** Returns whether a call that has no row received the cancellation instead. */
@@ -110,7 +110,7 @@ public abstract class ReplaySteps implements Steps {
     /** Adds a step that has no row. */
     protected abstract void add(JournalCommand.Progress step);
 
-    /** Waits for a slot to end. */
+    /** Waits for a step to end. */
     protected abstract Slot await(int slot);
 
     /** Returns whether activities of this replay are running. */
@@ -138,7 +138,7 @@ public abstract class ReplaySteps implements Steps {
         return ending;
     }
 
-    /** Returns the first recorded slot that the code has not asked for. */
+    /** Returns the first recorded step that the code has not asked for. */
     protected final int firstUnreached() {
         int slot = next;
         while (slot < length() - 1 && recorded(slot) == null) {
@@ -184,7 +184,7 @@ public abstract class ReplaySteps implements Steps {
         return Execution.Mode.of(slot, shieldedAt);
     }
 
-    /** Takes the next slot, and returns its row or null. */
+    /** Takes the next position, and returns its row or null. */
     private @Nullable Slot claim(HistoryEntry.Kind kind, String name) {
         check();
         matched = next;
@@ -291,7 +291,7 @@ public abstract class ReplaySteps implements Steps {
         }
     }
 
-    /** Counts the latest call as agreeing with the journal, and returns its slot. */
+    /** Counts the latest call as agreeing with the journal, and returns its position. */
     private int accept() {
         matched = next;
         return next - 1;
@@ -488,7 +488,7 @@ public abstract class ReplaySteps implements Steps {
         Extras.Compensations begun = execution().extras().compensations();
         boolean stopped = shieldedAt < 0 && (!unwound || parked != null);
         if (stopped && execution().forcedToCompensate() && begun != null && undone.hasAll(begun)) {
-            // The compensations go on in their slots, and so with their keys.
+            // The compensations go on in their positions, and so with their keys.
             next = begun.firstSlot();
             parked = null;
             unwound = false;
@@ -505,7 +505,7 @@ public abstract class ReplaySteps implements Steps {
         return Objects.requireNonNull(execution().cut()).describe();
     }
 
-    /** Returns the number of steps that the code has made, which is the slot of its next one. */
+    /** Returns the number of steps that the code has made, which is the position of its next one. */
     protected final int calls() {
         return next;
     }

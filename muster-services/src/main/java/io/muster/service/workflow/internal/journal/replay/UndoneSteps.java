@@ -30,8 +30,8 @@ final class UndoneSteps {
     /**
      * What a compensation undoes.
      *
-     * @param from the slot from which a retry must replay the code
-     * @param slots its steps, or null for the first effects from that slot on
+     * @param from the position from which a retry must replay the code
+     * @param slots its steps, or null for the first effects from that position on
      */
     private record Target(int from, @Nullable BitSet slots) {}
 
@@ -101,7 +101,7 @@ final class UndoneSteps {
         return true;
     }
 
-    /** Returns the compensations so far, given the slot of their first step. */
+    /** Returns the compensations so far, given the position of their first step. */
     Extras.Compensations report(int firstSlot, boolean atLevel4) {
         return new Extras.Compensations(
                 firstSlot,

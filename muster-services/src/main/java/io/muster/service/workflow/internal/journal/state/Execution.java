@@ -16,21 +16,21 @@ import org.jspecify.annotations.Nullable;
  * @param state the state
  * @param cancel how far a cancellation has come
  * @param await what the code waits for, or null
- * @param length the highest recorded slot, plus one
+ * @param length the highest recorded position, plus one
  * @param bytes the estimated size of the journal
  * @param token the shard's token at the latest progress; under another token the run is inherited
  * @param updated the log time of the latest change
  * @param status the code's status text
  * @param stall why a running execution makes no progress, or which signals a closed one never read; or empty
  * @param failure the latest failure, or empty
- * @param retry the slot that a resumption tries again, or -1
+ * @param retry the step that a resumption tries again, or -1
  * @param result the result of a completed execution
  * @param details the estimated size of the journal's arguments and stack traces
  * @param compensating whether the journal has a step of a compensation
  * @param cut where a cancellation has cut off the code of a parked run, or null
  * @param fault the exception that has failed or parked the execution, or null
  * @param firstInput the input that the execution was started with, once {@code origin} no longer has it; or null
- * @param lastWait the slot that the code has waited for since its latest step, plus one; or 0
+ * @param lastWait the position that the code has waited for since its latest step, plus one; or 0
  * @param storedExtras the data that few executions have, or null
  */
 public record Execution(
@@ -72,7 +72,7 @@ public record Execution(
      * The end of the code's own steps in a run that was cancelled while parked.
      *
      * @param from the number of calls that the code had made
-     * @param slot the slot of the cancellation, which the compensations follow
+     * @param slot the position of the cancellation, which the compensations follow
      */
     public record Cut(int from, int slot) {
         /** Returns the failure text of the cancelled execution. */
@@ -93,7 +93,7 @@ public record Execution(
         /** Nothing. */
         SHIELDED;
 
-        /** Returns the mode of a wait for a slot, given the first slot of the compensations or -1. */
+        /** Returns the mode of a wait for a step, given the first position of the compensations or -1. */
         public static Mode of(int slot, int shieldedAt) {
             return shieldedAt < 0 ? CANCELLABLE : slot < shieldedAt ? DRAINING : SHIELDED;
         }
@@ -198,7 +198,7 @@ public record Execution(
         return cancel == Cancel.FORCED && compensating && cut == null;
     }
 
-    /** Returns whether a slot is before the cancellation that has cut off a parked run. */
+    /** Returns whether a step is before the cancellation that has cut off a parked run. */
     public boolean beforeCut(int slot) {
         return cut != null && slot <= cut.slot();
     }
@@ -213,7 +213,7 @@ public record Execution(
                 : null;
     }
 
-    /** Returns the number of slots before those of the compensations. */
+    /** Returns the number of steps before those of the compensations. */
     int ownSteps() {
         Extras.Compensations compensations = extras().compensations();
         return compensations == null ? length : Math.min(length, compensations.firstSlot());
@@ -227,11 +227,11 @@ public record Execution(
         }
         String key = origin.stepKey(slot, row == null ? extras().roundOf(slot) : row.round());
         boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
-        // Activities without an outcome may have used the slots after a cut, and their keys must not be used again.
+        // Activities without an outcome may have used the positions after a cut, and their keys must not be used again.
         return cut != null && slot > cut.slot() && !child ? key + "c" : key;
     }
 
-    /** Returns the queue in which an attempt at an activity needs a slot, or the empty string. */
+    /** Returns the queue in which an attempt at an activity needs a permit, or the empty string. */
     public String queueOf(ActivityType activity) {
         Admission admission = extras().given().admission();
         String declared = activity.options().queue();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param given what the start has asked for
  * @param round the number of retries and restarts that have replaced steps
- * @param earlierRounds the round of each step that was in flight at a retry and is not replaced, by slot
+ * @param earlierRounds the round of each step that was in flight at a retry and is not replaced, by position
  * @param compensations where the compensations are, or null before the first
  * @param retryPoint what the code had seen when it failed or was parked, or null
  * @param tail the round of the steps that may have been in flight beyond the journal at a retry, or null
@@ -63,7 +63,7 @@ public record Extras(
             return new Given(attributes, context, deadline, firstSignalKey, admission, next);
         }
 
-        /** Returns whether the start needs neither a timer for its deadline nor a slot of a queue. */
+        /** Returns whether the start needs neither a timer for its deadline nor a permit of a queue. */
         boolean letsBeginAtOnce() {
             return deadline == 0
                     && (admission == null || admission.claim().queue().isEmpty());
@@ -78,9 +78,9 @@ public record Extras(
     /**
      * The compensations of a run.
      *
-     * @param firstSlot the slot of their first step
-     * @param undoneFrom the first slot that they have undone; {@code firstSlot} if they have made no step
-     * @param undone the slots that they have undone, as the bytes of a bit set; null below command level 4
+     * @param firstSlot the position of their first step
+     * @param undoneFrom the first step that they have undone; {@code firstSlot} if they have made no step
+     * @param undone the steps that they have undone, as the bytes of a bit set; null below command level 4
      * @param registered the number of compensations that the code had registered; 0 below command level 4
      */
     public record Compensations(
@@ -88,7 +88,7 @@ public record Extras(
             int undoneFrom,
             @Added(level = 4) @Nullable Bytes undone,
             @Added(level = 4) int registered) {
-        /** Returns the slots that were undone, or null if only the first is known. */
+        /** Returns the steps that were undone, or null if only the first is known. */
         @Nullable
         BitSet undoneSlots() {
             return undone == null ? null : BitSet.valueOf(undone.array());
@@ -107,7 +107,7 @@ public record Extras(
         }
     }
 
-    /** The slots from {@code from} on get the keys of an earlier round. */
+    /** The positions from {@code from} on get the keys of an earlier round. */
     record Tail(int from, int round) {}
 
     /**
@@ -139,7 +139,7 @@ public record Extras(
             return new RetryPoint(failedSlot, calls, List.of(), Bytes.of(pairs.array()));
         }
 
-        /** Returns {@link Seen#calls} by slot. */
+        /** Returns {@link Seen#calls} by position. */
         Map<Integer, Integer> seenAt() {
             Map<Integer, Integer> all = new HashMap<>();
             seen.forEach(each -> all.put(each.slot(), each.calls()));
@@ -168,7 +168,7 @@ public record Extras(
         return new Extras(given, round, earlierRounds, nextCompensations, nextPoint, tail, awaitsTurn);
     }
 
-    /** Returns whether a slot had no row at the latest retry, so that an activity may have been in flight there. */
+    /** Returns whether a step had no row at the latest retry, so that an activity may have been in flight there. */
     public boolean mayHaveBegun(int slot) {
         return earlierRounds.containsKey(slot);
     }

@@ -28,7 +28,7 @@ public final class FormerSteps {
         NONE
     }
 
-    /** The slot and the round that a step had. No two steps of an execution share both. */
+    /** The position and the round that a step had. No two steps of an execution share both. */
     public record Id(int slot, int round) {}
 
     record Key(RunKey run, Id id) implements Comparable<Key> {
@@ -45,7 +45,7 @@ public final class FormerSteps {
     /**
      * A former step.
      *
-     * @param slot its slot
+     * @param slot its position
      * @param row its row, without the details for operators
      * @param key its key
      * @param use what a repetition keeps of it
@@ -112,7 +112,7 @@ public final class FormerSteps {
         return keys.subSet(new Key(run, new Id(0, 0)), true, new Key(run, new Id(Integer.MAX_VALUE, 0)), false);
     }
 
-    /** Returns the former steps of an execution, by slot and round. */
+    /** Returns the former steps of an execution, by position and round. */
     public List<Step> of(RunKey run) {
         return all.isEmpty()
                 ? List.of()

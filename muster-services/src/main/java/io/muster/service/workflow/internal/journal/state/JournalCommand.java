@@ -103,11 +103,11 @@ public sealed interface JournalCommand {
     @Added(level = 2)
     record StartAll(List<Start> starts) implements JournalCommand {}
 
-    /** Brings slots from the home shard of a queue. */
+    /** Brings permits from the home shard of a queue. */
     @Added(level = 2)
     record Granted(int home, List<Grant> grants) implements JournalCommand {}
 
-    /** Reports that the holder of a rated slot has begun. */
+    /** Reports that the holder of a rated permit has begun. */
     @Added(level = 2)
     record Begun(TicketId ticket) implements JournalCommand {}
 
@@ -115,11 +115,11 @@ public sealed interface JournalCommand {
     @Added(level = 2)
     record Request(RunKey key, String id, String name, Bytes value) implements JournalCommand {}
 
-    /** Continues a failed or parked execution from a slot, or from its failed step if that is -1. */
+    /** Continues a failed or parked execution from a position, or from its failed step if that is -1. */
     @Added(level = 2)
     record Retry(RunKey key, int slot) implements JournalCommand {}
 
-    /** Like a retry from a slot, but all steps from there on get new keys. */
+    /** Like a retry from a position, but all steps from there on get new keys. */
     @Added(level = 4)
     record RetryAnew(RunKey key, int slot) implements JournalCommand {}
 
@@ -178,7 +178,7 @@ public sealed interface JournalCommand {
             @Nullable Fault fault,
             @Added(level = 2) @Nullable Child child) implements JournalCommand {}
 
-    /** Identifies a child to its parent, whose slot may hold another step after a recovery. */
+    /** Identifies a child to its parent, whose position may hold another step after a recovery. */
     record Child(String type, long inputHash, int round) {}
 
     /** Asks for a child after a recovery. It answers with its end, at once if it is closed or lost. */
@@ -282,7 +282,7 @@ public sealed interface JournalCommand {
         }
     }
 
-    /** Lets the next attempt at an activity wait for a slot of a queue. */
+    /** Lets the next attempt at an activity wait for a permit of a queue. */
     @Added(level = 2)
     record Enqueue(int slot, String name, String queue, RecordedArguments arguments) implements Progress {
         @Override
@@ -300,7 +300,7 @@ public sealed interface JournalCommand {
         }
     }
 
-    /** Gives up the slots of activities that this leader cannot run. */
+    /** Gives up the permits of activities that this leader cannot run. */
     @Added(level = 2)
     record LeaveQueues() implements Progress {}
 
@@ -339,7 +339,7 @@ public sealed interface JournalCommand {
         }
     }
 
-    /** The code waits for a slot; {@code busy} tells that activities run meanwhile. */
+    /** The code waits for a step; {@code busy} tells that activities run meanwhile. */
     record Wait(int slot, Execution.Mode mode, boolean busy) implements Progress {}
 
     /** Tells what stalls the run; with an empty text it only carries the status. */
@@ -349,7 +349,7 @@ public sealed interface JournalCommand {
     @Added(level = 2)
     record Queued(String stall) implements Progress {}
 
-    /** Parks the run; {@code retry} is the slot that a resumption tries again, or -1. */
+    /** Parks the run; {@code retry} is the step that a resumption tries again, or -1. */
     record Park(
             String reason,
             int retry,

@@ -52,9 +52,9 @@ public final class JournalTables {
     /** The timer for the closed execution that expires first. No run has the serial 0. */
     static final Slot.Key RETENTION = new Slot.Key(0, -1);
 
-    /** The timer that ends the delay of a start, in the place of a slot. */
+    /** The timer that ends the delay of a start, in the place of a position. */
     static final int DELAY = -2;
-    /** The timer that cancels an execution, in the place of a slot. */
+    /** The timer that cancels an execution, in the place of a position. */
     static final int DEADLINE = -3;
 
     final SearchIndex search = new SearchIndex();
@@ -85,7 +85,7 @@ public final class JournalTables {
     /** An unread signal. */
     public record Signal(String name, Bytes value) {}
 
-    /** An execution with its journal, by slot. */
+    /** An execution with its journal, by position. */
     public record Copy(
             Execution execution,
             Map<Integer, Slot> slots,

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What stays the same during one run of an execution.
  *
- * @param serial the number of the run in its shard; commands and slots name the run by it
+ * @param serial the number of the run in its shard; commands and steps name the run by it
  * @param runId the id of the execution
  * @param generation how often the execution has continued as new
  * @param spec the version, retention and input

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what a retry does with each step of an execution. The retry and its dry run use the same plan. */
 public final class RetryPlan {
-    /** In the place of a slot: the retry continues from the failed step. */
+    /** In the place of a position: the retry continues from the failed step. */
     static final int FROM_FAILURE = -1;
 
     /** Why a child cannot continue. */
@@ -35,8 +35,8 @@ public final class RetryPlan {
     /**
      * Creates a plan.
      *
-     * @param chosen the slot from which steps run again although they have succeeded, or {@link #FROM_FAILURE}
-     * @param anew whether the steps from that slot get new keys even if they have not succeeded
+     * @param chosen the position from which steps run again although they have succeeded, or {@link #FROM_FAILURE}
+     * @param anew whether the steps from that position get new keys even if they have not succeeded
      */
     public RetryPlan(JournalTables.Copy copy, int chosen, boolean anew) {
         this(copy, chosen, anew, Integer.MAX_VALUE);
@@ -61,7 +61,7 @@ public final class RetryPlan {
         return new RetryPlan(copy, FROM_FAILURE, false, otherInput ? 0 : cut == null ? Integer.MAX_VALUE : cut.from());
     }
 
-    /** Returns why an execution cannot be retried from a slot or from its failed step, or null. */
+    /** Returns why an execution cannot be retried from a position or from its failed step, or null. */
     public static @Nullable String refusal(JournalTables.Copy copy, int slot) {
         Execution run = copy.execution();
         if (run.state() != WorkflowState.FAILED && run.state() != WorkflowState.PARKED) {
@@ -122,12 +122,12 @@ public final class RetryPlan {
         return chosen;
     }
 
-    /** Returns the slot from which all steps leave the journal. */
+    /** Returns the position from which all steps leave the journal. */
     int cutAt() {
         return cutAt;
     }
 
-    /** Returns the slots that leave the journal, in ascending order. */
+    /** Returns the positions of the steps that leave the journal, in ascending order. */
     List<Integer> takenOut() {
         List<Integer> again = new ArrayList<>();
         for (int slot = 0; slot < run.length(); slot++) {
@@ -235,7 +235,7 @@ public final class RetryPlan {
                 && effectsTakenOut().stream().anyMatch(step -> step.slot() > undoneFrom);
     }
 
-    /** An activity without a row may have had its effect, so it keeps its key. Returns the rounds by slot. */
+    /** An activity without a row may have had its effect, so it keeps its key. Returns the rounds by position. */
     SortedMap<Integer, Integer> inFlight(boolean atLevel4) {
         int before = atLevel4 && !anew ? run.ownSteps() : chosen >= 0 ? chosen : point.calls();
         SortedMap<Integer, Integer> rounds = new TreeMap<>();

@@ -14,7 +14,7 @@ record RunCancellation(RunEdit run) {
             run.wake = run.state == WorkflowState.RUNNING;
             new RunEnding(run).close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled");
         } else if (run.tables.timers.due(run.at(JournalTables.DELAY)).isPresent()
-                || run.tickets().awaitsFirstSlot()) {
+                || run.tickets().awaitsFirstPermit()) {
             run.cancel = Execution.Cancel.DELIVERED;
             new RunEnding(run).close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled before it began");
         } else if (run.atLevel2() && run.state == WorkflowState.PARKED && !run.compensating && run.retry < 0) {

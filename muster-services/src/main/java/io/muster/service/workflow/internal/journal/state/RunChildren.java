@@ -43,7 +43,7 @@ record RunChildren(RunEdit run) {
         }
     }
 
-    /** Keeps the result of a child from before a retry, or frees its slot for a new child. */
+    /** Keeps the result of a child from before a retry, or frees its position for a new child. */
     private void recalled(JournalCommand.ChildEnded child, Slot row) {
         if (child.fault() == null) {
             run.move(child.slot(), row.marked(null), Slot.Phase.OK, child.result(), null);

@@ -206,7 +206,7 @@ final class RunEdit {
         return row.moved(Slot.Phase.FAILED, Bytes.EMPTY, why, now, context.token());
     }
 
-    /** Removes the slots from one on. */
+    /** Removes the steps from a position on. */
     void truncate(int from) {
         for (int i = from; i < length; i++) {
             remove(i);

@@ -80,7 +80,7 @@ record RunEnding(RunEdit run) {
         return true;
     }
 
-    /** A cancellation takes no slot of its own, and cannot be undone. */
+    /** A cancellation takes no position of its own, and cannot be undone. */
     private boolean cancelledSince(int look) {
         long time = run.tables.slots.require(run.at(look)).time();
         return IntStream.range(0, look)
@@ -129,7 +129,7 @@ record RunEnding(RunEdit run) {
         run.context.wakeWorker(new Notice.Closed(run.key, end, reason, run.fault, unread));
     }
 
-    /** Removes what is stored under the serial of the run, besides its slots and what a retry could use. */
+    /** Removes what is stored under the serial of the run, besides its steps and what a retry could use. */
     private void endRun(boolean retriable) {
         run.tables.timers.cancel(run.at(JournalTables.DELAY));
         run.tables.timers.cancel(run.at(JournalTables.DEADLINE));

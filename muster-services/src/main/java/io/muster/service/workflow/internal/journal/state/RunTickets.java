@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the queue tickets of one execution in step with its row, during apply. */
 public record RunTickets(RunEdit run) {
-    /** The step of the ticket that an execution holds for itself, in the place of a slot. */
+    /** The step of the ticket that an execution holds for itself, in the place of a position. */
     public static final int EXECUTION = -1;
 
     private TicketTable table() {
@@ -37,8 +37,8 @@ public record RunTickets(RunEdit run) {
         return admission == null || admission.order() == 0 || delayed ? run.origin.begun() * 1000 : admission.order();
     }
 
-    /** Lets an execution whose delay has ended wait for its first slot, before any of its code runs. */
-    void awaitFirstSlot(long order) {
+    /** Requests a queue permit when the start delay ends. No workflow code runs until it is granted. */
+    void awaitFirstPermit(long order) {
         Admission admission = admission();
         if (admission != null
                 && admission.scope() != Admission.Scope.INHERITED
@@ -50,8 +50,8 @@ public record RunTickets(RunEdit run) {
         }
     }
 
-    /** Returns whether the execution waits for a slot, and has made no step. */
-    boolean awaitsFirstSlot() {
+    /** Returns whether the execution waits for a permit, and has made no step. */
+    boolean awaitsFirstPermit() {
         return run.length == 0
                 && run.state == WorkflowState.WAITING
                 && table().of(run.origin.serial()).stream().anyMatch(ticket -> !ticket.granted());
@@ -76,7 +76,7 @@ public record RunTickets(RunEdit run) {
         return own == null ? null : new Admission(own.claim(), Admission.Scope.INHERITED, 0);
     }
 
-    /** Lets an attempt wait. One whose rated slot an earlier leader has used keeps its place in the queue. */
+    /** Lets an attempt wait. One whose rated permit an earlier leader has used keeps its place in the queue. */
     void enqueue(JournalCommand.Enqueue step) {
         int slot = step.slot();
         Slot row = run.slot(slot);
@@ -101,7 +101,7 @@ public record RunTickets(RunEdit run) {
                 : row;
     }
 
-    /** Prepares the step of a ticket that has got its slot, and returns whether it is an activity with a row. */
+    /** Prepares the step of a ticket that has got its permit, and returns whether it is an activity with a row. */
     boolean granted(int step) {
         Slot row = run.slot(step);
         if (row != null) {
@@ -125,7 +125,7 @@ public record RunTickets(RunEdit run) {
         }
     }
 
-    /** A child may run under the slot of its parent. */
+    /** A child may run under the permit of its parent. */
     private boolean hasOpenChild() {
         return find(EXECUTION) != null
                 && IntStream.range(0, run.length)
@@ -133,7 +133,7 @@ public record RunTickets(RunEdit run) {
                         .anyMatch(row -> row != null && row.kind() == HistoryEntry.Kind.CHILD && !row.done());
     }
 
-    /** Returns the admission of a restarted execution. A child that has left its parent needs a slot of its own. */
+    /** Returns the admission of a restarted execution. A child that has left its parent needs a permit of its own. */
     @Nullable
     Admission forRestart() {
         Admission own = admission();
@@ -143,7 +143,7 @@ public record RunTickets(RunEdit run) {
                 : own;
     }
 
-    /** Releases the slots of a run that has stopped, and holds back one that must have a slot to go on. */
+    /** Releases the permits of a run that has stopped, and holds back one that must have a permit to go on. */
     void settle(long serialBefore) {
         if (serialBefore != run.origin.serial() || run.state.closed()) {
             table().of(serialBefore)
@@ -160,7 +160,7 @@ public record RunTickets(RunEdit run) {
                 && admission.scope() == Admission.Scope.EXECUTION) {
             TicketTable.Ticket ticket = find(EXECUTION);
             if (ticket == null) {
-                awaitFirstSlot(run.now * 1000);
+                awaitFirstPermit(run.now * 1000);
             } else if (!ticket.granted()) {
                 run.state = WorkflowState.WAITING;
                 run.wake = false;

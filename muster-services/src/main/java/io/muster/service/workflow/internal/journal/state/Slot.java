@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param kind what the code asked for
  * @param name the name that a replay must ask for
  * @param phase how far the step has come
- * @param value the result; while an {@code ANY} is pending, the slots that it waits for
+ * @param value the result; while an {@code ANY} is pending, the steps that it waits for
  * @param fault the latest failure, or null
  * @param attempts the recorded attempts at an activity
  * @param forgiven the attempts before the latest resumption, which do not count against the retries
@@ -57,7 +57,7 @@ public record Slot(
         ABANDONED,
         /** A retry has asked how this child has ended, and keeps it only if it has completed. */
         RECALLED,
-        /** An earlier leader may have begun the attempt that waits for a slot, so it must get an outcome. */
+        /** An earlier leader may have begun the attempt that waits for a permit, so it must get an outcome. */
         IN_DOUBT,
         /** The code has used the result before its commit, and so without its time. Since command level 3. */
         PURE
@@ -66,7 +66,7 @@ public record Slot(
     /** How far a step has come. */
     public enum Phase {
         PENDING,
-        /** An activity waits for the time of its next attempt, or for a slot of a queue. */
+        /** An activity waits for the time of its next attempt, or for a permit of a queue. */
         BACKOFF,
         /** The next attempt may have begun. */
         DUE,
@@ -76,7 +76,7 @@ public record Slot(
         CANCELLED
     }
 
-    /** The position of a slot, a signal or a timer in a run. */
+    /** The position of a step, a signal or a timer in a run. */
     public record Key(long serial, int slot) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param node the node of an activity's latest attempt, or null
  * @param round the number of retries and restarts before the step was made
  * @param earlier the failed attempts before the latest attempt, or null
- * @param queued the time that it has waited for slots since {@code started}
- * @param key the key that the step has kept through a retry, or null if it follows from its slot and its round
+ * @param queued the time that it has waited for permits since {@code started}
+ * @param key the key that the step has kept through a retry, or null if it follows from its position and its round
  * @param succeededBefore whether the step has succeeded under that key with other arguments
  */
 public record StepTrace(

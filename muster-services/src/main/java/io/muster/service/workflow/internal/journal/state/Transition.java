@@ -69,7 +69,7 @@ record Transition(RunEdit run) {
                 || progress instanceof JournalCommand.LeaveQueues);
     }
 
-    /** Lets the execution or one of its activities go on with the slot that it has waited for. */
+    /** Lets the execution or one of its activities go on with the permit that it has waited for. */
     void granted(int step) {
         if (run.tickets().granted(step)) {
             fire(step);
@@ -113,7 +113,7 @@ record Transition(RunEdit run) {
             run.tables.timers.set(run.at(JournalTables.DELAY), Instant.ofEpochMilli(run.origin.begun()));
         } else {
             run.wake = true;
-            run.tickets().awaitFirstSlot(run.tickets().orderOfStart());
+            run.tickets().awaitFirstPermit(run.tickets().orderOfStart());
         }
     }
 
@@ -298,7 +298,7 @@ record Transition(RunEdit run) {
     void fire(int slot) {
         if (slot == JournalTables.DELAY) {
             run.proceed();
-            run.tickets().awaitFirstSlot(run.tickets().orderOfStart());
+            run.tickets().awaitFirstPermit(run.tickets().orderOfStart());
         } else if (slot == JournalTables.DEADLINE) {
             cancellation().cancel();
         }

@@ -12,7 +12,7 @@ import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.sql.StepOwner;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.workflow.WorkflowFailure;
-import io.muster.service.workflow.internal.ActivitySlots;
+import io.muster.service.workflow.internal.ActivityPermits;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Fault;
@@ -70,7 +70,7 @@ final class ActivityRun {
     /** While the code of an SQL step runs, a time by which its timeout has interrupted it. Otherwise null. */
     private @Nullable Long sqlDeadline;
 
-    /** When the attempt began to wait for a slot, or null. */
+    /** When the attempt began to wait for a permit, or null. */
     private volatile @Nullable Long queuedAt;
 
     /**
@@ -83,7 +83,7 @@ final class ActivityRun {
      * @param arguments what the journal keeps of its arguments
      * @param row its row, or null before its first outcome
      * @param checkpoint the progress of its earlier attempts, or null
-     * @param ticket the slot of a queue that the attempt holds, or null
+     * @param ticket the permit of a queue that the attempt holds, or null
      * @param pure whether its result may be held for a later entry
      */
     record Step(
@@ -152,8 +152,8 @@ final class ActivityRun {
                 Duration.ofNanos(nanos).toMillis(), worker.leader().node().id());
     }
 
-    /** Returns whether the attempt has waited for a slot long enough for an operator to wonder. */
-    boolean waitsForSlot() {
+    /** Returns whether the attempt has waited for a permit long enough for an operator to wonder. */
+    boolean waitsForPermit() {
         Long since = queuedAt;
         return since != null && host.nanoTime() - since >= NOTABLE_WAIT.toNanos();
     }
@@ -210,9 +210,9 @@ final class ActivityRun {
 
     /** Returns null, without an attempt, if the journal has no room for a result. */
     private SqlSteps.@Nullable Result once(Bytes arguments) throws InterruptedException {
-        ActivitySlots slots = worker.engine().catalog().monitor().slots();
+        ActivityPermits permits = worker.engine().catalog().monitor().permits();
         queuedAt = host.nanoTime();
-        ActivitySlots.Slot slot = slots.acquire(new ActivitySlots.Holder(
+        ActivityPermits.Permit permit = permits.acquire(new ActivityPermits.Holder(
                 type.name(),
                 step.key().key(),
                 this::interrupted,
@@ -250,7 +250,7 @@ final class ActivityRun {
             }
             return stalledAtPool(result);
         } finally {
-            slot.close();
+            permit.close();
         }
     }
 
@@ -367,7 +367,7 @@ final class ActivityRun {
     }
 
     private boolean enter() {
-        // An attempt that has waited for a slot must not begin while its node stops.
+        // An attempt that has waited for a permit must not begin while its node stops.
         if (!worker.leader().active() || worker.leader().stopping()) {
             return false;
         }
@@ -405,9 +405,9 @@ final class ActivityRun {
             }
             if (!timedOut) {
                 timedOut = true;
-                deadline = Waits.deadline(host, ActivitySlots.GRACE);
+                deadline = Waits.deadline(host, ActivityPermits.GRACE);
                 inCode.interrupt();
-                return ActivitySlots.GRACE;
+                return ActivityPermits.GRACE;
             }
             if (!decided.compareAndSet(false, true)) {
                 return Driver.IDLE;
@@ -417,7 +417,7 @@ final class ActivityRun {
     }
 
     private synchronized boolean decideSqlTimeout() {
-        return sqlOverdue(ActivitySlots.GRACE) && decided.compareAndSet(false, true);
+        return sqlOverdue(ActivityPermits.GRACE) && decided.compareAndSet(false, true);
     }
 
     private Duration failWithoutCode() throws InterruptedException {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the former step that a call repeats, for one replay. A step is recognized by its name and its arguments,
- * wherever it is now. With other arguments it is recognized only in its slot, and only if the code had made it before
- * it saw the failure: a call in the place of a {@code catch} block is another effect, whatever its name.
+ * wherever it is now. With other arguments it is recognized only in its position, and only if the code had made it
+ * before it saw the failure: a call in the place of a {@code catch} block is another effect, whatever its name.
  */
 final class FormerStepMatcher {
     private final Map<Place, Deque<FormerSteps.Step>> byPlace = new HashMap<>();
@@ -55,7 +55,7 @@ final class FormerStepMatcher {
      * Returns the command by which a call repeats a step, or empty for a new effect. No step is repeated twice.
      *
      * @param mayHaveBegun whether the call may have been in flight at the latest retry. It then keeps the key of its
-     *     slot, unless an earlier retry has taken a step out of that slot and the code has not reached it since
+     *     position, unless an earlier retry has taken a step out of it and the code has not reached it since
      */
     Optional<JournalCommand.Repeat> take(Made call, boolean mayHaveBegun) {
         List<FormerSteps.Step> here = untaken(byPlace.get(new Place(call.kind(), call.name(), call.slot())));

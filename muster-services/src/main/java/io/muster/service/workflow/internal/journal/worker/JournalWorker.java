@@ -159,7 +159,7 @@ public final class JournalWorker implements PartWorker {
         }
     }
 
-    /** Tells the queue of a rated slot, without waiting, that its holder begins now. */
+    /** Tells the queue of a rated permit, without waiting, that its holder begins now. */
     void reportBegun(TicketTable.@Nullable Ticket ticket) {
         if (ticket != null && ticket.phase() == TicketTable.Phase.GRANTED_RATED) {
             leader.startHelper("muster-queue", () -> leader.write(new JournalCommand.Begun(ticket.id())));

@@ -386,9 +386,9 @@ final class LiveSteps extends ReplaySteps {
             return;
         }
         nextPermitNote = Waits.deadline(host, Driver.IDLE);
-        boolean waiting = running.waitForSlot();
+        boolean waiting = running.waitForPermit();
         if (waiting == execution.stall().isEmpty()) {
-            String text = monitor().slots().describeWait(leader.node().id());
+            String text = monitor().permits().describeWait(leader.node().id());
             if (waiting || execution.stall().equals(text)) {
                 write(new JournalCommand.Queued(waiting ? text : ""));
             }

@@ -61,7 +61,7 @@ final class RunWriter {
 
     /**
      * Returns whether the log must learn that the compensations begin, before one has an effect. Otherwise a
-     * cancellation after a crash could make that compensation again in another slot, with another key.
+     * cancellation after a crash could make that compensation again in another position, with another key.
      */
     boolean beginsCompensations() {
         return compensations != null && !storedCompensating && leader.level() >= 2;

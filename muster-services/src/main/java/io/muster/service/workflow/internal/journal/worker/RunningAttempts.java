@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The attempts that one replay has started, by slot. Only the run's thread uses this class. */
+/** The attempts that one replay has started, by position. Only the run's thread uses this class. */
 final class RunningAttempts {
     private final Map<Integer, ActivityRun> running = new TreeMap<>();
 
@@ -35,8 +35,8 @@ final class RunningAttempts {
         return running.isEmpty();
     }
 
-    boolean waitForSlot() {
-        return running.values().stream().anyMatch(ActivityRun::waitsForSlot);
+    boolean waitForPermit() {
+        return running.values().stream().anyMatch(ActivityRun::waitsForPermit);
     }
 
     void abort() {
@@ -47,7 +47,7 @@ final class RunningAttempts {
         return refusals.containsKey(slot);
     }
 
-    /** Returns why a run that waits for a slot must be parked, or null. */
+    /** Returns why a run that waits for a step must be parked, or null. */
     @Nullable
     String refusalFor(int slot) {
         String own = refusals.get(slot);
@@ -56,7 +56,7 @@ final class RunningAttempts {
                 : own;
     }
 
-    /** Returns the row of the latest pure step, if it has this slot and has finished without an entry. */
+    /** Returns the row of the latest pure step, if it is at this position and has finished without an entry. */
     @Nullable
     Slot held(int slot) {
         return slot == heldAt ? held : null;

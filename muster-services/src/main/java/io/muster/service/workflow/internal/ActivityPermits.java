@@ -16,16 +16,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the activities that run on this node, first come, first served. An activity holds no slot while it waits for a
- * service. A thread that ignores its interrupt is abandoned, and counts against a bound of its own instead. This class
- * is thread-safe.
+ * Bounds the activities that run on this node, first come, first served. An activity holds no permit while it waits for
+ * a service. A thread that ignores its interrupt is abandoned, and counts against a bound of its own instead. This
+ * class is thread-safe.
  */
-public final class ActivitySlots {
+public final class ActivityPermits {
     /** How long interrupted code has to return before it is abandoned. */
     public static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** Abandoned threads beyond this multiple of the slots keep their slots, which bounds the number of threads. */
-    private static final int ABANDONED_PER_SLOT = 4;
+    /** Abandoned threads beyond this multiple of the permits keep their permits, which bounds the number of threads. */
+    private static final int ABANDONED_PER_PERMIT = 4;
 
     private static final Duration RESUME_WAIT = Duration.ofSeconds(2);
 
@@ -33,18 +33,18 @@ public final class ActivitySlots {
     private final int capacity;
     private final BurstThrottle throttle;
     private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
-    private final Set<Slot> attended = new LinkedHashSet<>();
+    private final Set<Permit> attended = new LinkedHashSet<>();
     private int used;
     private int abandoned;
 
-    ActivitySlots(Host host, int capacity, BurstThrottle throttle) {
+    ActivityPermits(Host host, int capacity, BurstThrottle throttle) {
         this.throttle = throttle;
         this.host = host;
         this.capacity = capacity;
     }
 
     /**
-     * The attempt that holds a slot.
+     * The attempt that holds a permit.
      *
      * @param activity the name of its activity
      * @param workflowKey the key of its execution
@@ -59,10 +59,10 @@ public final class ActivitySlots {
             Consumer<Boolean> onBlocked,
             Consumer<Thread> onAbandoned) {}
 
-    /** The slot of one attempt. Only the attempt's thread calls its methods. */
-    public final class Slot implements Blocking.Listener, AutoCloseable {
+    /** The permit of one attempt. Only the attempt's thread calls its methods. */
+    public final class Permit implements Blocking.Listener, AutoCloseable {
         private final Holder holder;
-        private final BurstThrottle.Permit permit;
+        private final BurstThrottle.Permit admission;
         private final Thread thread = Thread.currentThread();
         /** Whether this counts in {@code used}. Guarded by the enclosing object. */
         private boolean held = true;
@@ -71,14 +71,14 @@ public final class ActivitySlots {
         /** The end of the grace, or null before the interrupt. Only the watchdog uses it. */
         private @Nullable Long abandonAt;
 
-        private Slot(Holder holder, BurstThrottle.Permit permit) {
-            this.permit = permit;
+        private Permit(Holder holder, BurstThrottle.Permit admission) {
+            this.admission = admission;
             this.holder = holder;
         }
 
         @Override
         public void blocked() {
-            synchronized (ActivitySlots.this) {
+            synchronized (ActivityPermits.this) {
                 reportedBlocked = attended.contains(this);
                 if (!reportedBlocked) {
                     return;
@@ -102,7 +102,7 @@ public final class ActivitySlots {
                 overdraw();
                 Thread.currentThread().interrupt();
             }
-            synchronized (ActivitySlots.this) {
+            synchronized (ActivityPermits.this) {
                 held = true;
                 if (!attended.contains(this)) {
                     giveBack();
@@ -113,8 +113,8 @@ public final class ActivitySlots {
         @Override
         public void close() {
             Blocking.listen(null);
-            permit.release();
-            synchronized (ActivitySlots.this) {
+            admission.release();
+            synchronized (ActivityPermits.this) {
                 if (attended.remove(this)) {
                     giveBack();
                 } else if (abandoned-- > abandonedMax()) {
@@ -138,60 +138,60 @@ public final class ActivitySlots {
         }
     }
 
-    /** Waits for a slot for this thread. */
-    public Slot acquire(Holder holder) throws InterruptedException {
-        BurstThrottle.Permit permit = throttle.acquire(holder.activity());
+    /** Waits for a permit for this thread. */
+    public Permit acquire(Holder holder) throws InterruptedException {
+        BurstThrottle.Permit admission = throttle.acquire(holder.activity());
         try {
             var unused = take(false);
         } catch (InterruptedException e) {
-            permit.release();
+            admission.release();
             throw e;
         }
-        permit.begin();
-        Slot slot = new Slot(holder, permit);
+        admission.begin();
+        Permit permit = new Permit(holder, admission);
         synchronized (this) {
-            attended.add(slot);
+            attended.add(permit);
         }
-        Blocking.listen(slot);
-        return slot;
+        Blocking.listen(permit);
+        return permit;
     }
 
     /** Abandons the threads that have ignored their interrupt for the grace, and reports each with its stack. */
     void abandonOverdue(BiConsumer<Holder, Throwable> report) {
-        List<Slot> slots;
+        List<Permit> permits;
         synchronized (this) {
-            slots = List.copyOf(attended);
+            permits = List.copyOf(attended);
         }
-        for (Slot slot : slots) {
-            if (slot.overdue() && abandon(slot)) {
+        for (Permit permit : permits) {
+            if (permit.overdue() && abandon(permit)) {
                 Throwable where = new Throwable("the stack of the activity's thread");
-                where.setStackTrace(slot.thread.getStackTrace());
-                slot.holder.onAbandoned().accept(slot.thread);
-                report.accept(slot.holder, where);
+                where.setStackTrace(permit.thread.getStackTrace());
+                permit.holder.onAbandoned().accept(permit.thread);
+                report.accept(permit.holder, where);
             }
         }
     }
 
-    private synchronized boolean abandon(Slot slot) {
-        if (!attended.remove(slot)) {
+    private synchronized boolean abandon(Permit permit) {
+        if (!attended.remove(permit)) {
             return false;
         }
         if (++abandoned > abandonedMax()) {
             overdraw();
         }
-        slot.giveBack();
-        slot.permit.release();
+        permit.giveBack();
+        permit.admission.release();
         return true;
     }
 
-    /** Returns how many abandoned threads can exist without a slot. */
+    /** Returns how many abandoned threads can exist without a permit. */
     int abandonedMax() {
-        return ABANDONED_PER_SLOT * capacity;
+        return ABANDONED_PER_PERMIT * capacity;
     }
 
     /**
-     * Returns whether the thread has a slot. Work that has begun goes first and waits only briefly: its timeout is
-     * running, and the holders of the slots may need its connection or its lock.
+     * Returns whether the thread has a permit. Work that has begun goes first and waits only briefly: its timeout is
+     * running, and the holders of the permits may need its connection or its lock.
      */
     private boolean take(boolean begun) throws InterruptedException {
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
@@ -226,7 +226,7 @@ public final class ActivitySlots {
         return waiting.remove(turn);
     }
 
-    /** No slot is granted until the excess has ended. */
+    /** No permit is granted until the excess has ended. */
     private synchronized void overdraw() {
         used++;
     }
@@ -240,7 +240,7 @@ public final class ActivitySlots {
         }
     }
 
-    /** Describes a wait for a slot, for {@code describe()}. */
+    /** Describes a wait for a permit, for {@code describe()}. */
     public synchronized String describeWait(String node) {
         if (waiting.isEmpty() && throttle.waiting() > 0) {
             return "its turn on node '" + node
