@@ -4,10 +4,10 @@ import io.muster.ServiceException;
 import io.muster.service.job.Enqueued;
 import io.muster.service.job.JobType;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowClient;
-import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,7 +54,7 @@ final class DeclaredJob<A extends @Nullable Object> implements JobType<A> {
             keys.add(key != null ? key : workflows.starts().newKey());
             starts.add(workflows.starts().prepare(type, key, argument, options.apply(argument)));
         }
-        List<WorkflowEngine.Outcome> outcomes = workflows.starts().startAll(type, keys, starts);
+        List<StartOutcome> outcomes = workflows.starts().startAll(type, keys, starts);
         return IntStream.range(0, keys.size())
                 .mapToObj(i -> new Enqueued(
                         keys.get(i), Enqueued.Outcome.valueOf(outcomes.get(i).name())))

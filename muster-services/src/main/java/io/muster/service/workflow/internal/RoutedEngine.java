@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
@@ -59,7 +60,7 @@ final class RoutedEngine implements WorkflowEngine {
     }
 
     @Override
-    public List<Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+    public List<StartOutcome> startAll(List<String> keys, List<StoredStart> starts) {
         return builtIn.startAll(keys, starts);
     }
 

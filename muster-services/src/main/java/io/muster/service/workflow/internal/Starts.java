@@ -153,7 +153,7 @@ public final class Starts {
     }
 
     /** Starts many jobs of one type; see {@link WorkflowEngine#startAll}. */
-    public List<WorkflowEngine.Outcome> startAll(WorkflowType type, List<String> keys, List<StoredStart> starts) {
+    public List<StartOutcome> startAll(WorkflowType type, List<String> keys, List<StoredStart> starts) {
         WorkflowThread.forbid("Jobs");
         catalog.contexts().noteDirectCall("enqueue");
         keys.forEach(key -> Names.check("job", key));
@@ -173,13 +173,13 @@ public final class Starts {
             keys.add(Names.check("workflow execution", key));
             starts.add(prepare(type, input, options));
         });
-        List<WorkflowEngine.Outcome> inBulk = engine.startsWorkflowsInBulk() ? startInBulk(type, keys, starts) : null;
+        List<StartOutcome> inBulk = engine.startsWorkflowsInBulk() ? startInBulk(type, keys, starts) : null;
         Map<String, StartOutcome> outcomes = new LinkedHashMap<>();
         for (int i = 0; i < keys.size(); i++) {
             outcomes.put(
                     keys.get(i),
                     inBulk != null
-                            ? StartOutcome.valueOf(inBulk.get(i).name())
+                            ? inBulk.get(i)
                             : startOne(type, keys.get(i), starts.get(i).input(), options));
         }
         return Collections.unmodifiableMap(outcomes);
@@ -198,13 +198,13 @@ public final class Starts {
         }
     }
 
-    private List<WorkflowEngine.Outcome> startInBulk(WorkflowType type, List<String> keys, List<StoredStart> starts) {
-        List<WorkflowEngine.Outcome> outcomes = new ArrayList<>(engine.startAll(keys, starts));
+    private List<StartOutcome> startInBulk(WorkflowType type, List<String> keys, List<StoredStart> starts) {
+        List<StartOutcome> outcomes = new ArrayList<>(engine.startAll(keys, starts));
         for (int i = 0; i < keys.size(); i++) {
-            if (outcomes.get(i) == WorkflowEngine.Outcome.CONFLICT
+            if (outcomes.get(i) == StartOutcome.CONFLICT
                     && starts.get(i).options().ifClosed() != StartOptions.IfClosed.REFUSE
                     && sameStart(type, keys.get(i), starts.get(i).input()).isPresent()) {
-                outcomes.set(i, WorkflowEngine.Outcome.EXISTS);
+                outcomes.set(i, StartOutcome.EXISTS);
             }
         }
         return outcomes;

@@ -4,6 +4,7 @@ import io.muster.codec.Added;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
@@ -119,7 +120,7 @@ public interface WorkflowEngine {
      *
      * @param keys the key of each start
      */
-    default List<Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+    default List<StartOutcome> startAll(List<String> keys, List<StoredStart> starts) {
         throw Refusals.unsupported("a job");
     }
 
@@ -131,14 +132,6 @@ public interface WorkflowEngine {
     /** Returns whether {@link #startAll} also takes workflows that are not jobs. */
     default boolean startsWorkflowsInBulk() {
         return false;
-    }
-
-    /** What one of many starts has done. */
-    enum Outcome {
-        CREATED,
-        EXISTS,
-        /** The key belongs to another input, or to a closed execution that the options refuse. */
-        CONFLICT
     }
 
     /** Returns an execution, as of a moment after the call. */

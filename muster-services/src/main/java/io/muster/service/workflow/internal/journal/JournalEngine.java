@@ -12,7 +12,7 @@ import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
-import io.muster.service.sharding.internal.ShardQuery;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The built-in engine as callers see it: it finds the shard of an execution, and reads or writes there. */
 public final class JournalEngine implements WorkflowEngine {
@@ -60,7 +59,7 @@ public final class JournalEngine implements WorkflowEngine {
         this.catalog = catalog;
         this.sql = sql;
         this.telemetry = new WorkflowTelemetry(client.node().telemetry(), catalog);
-        this.verifier = new Verifier(this, client.node());
+        this.verifier = new Verifier(this, client);
         this.sensitive = new SensitiveFields(client, catalog.payloads().sensitiveFields());
         this.starter = new JournalStarter(this, client, sensitive, queues);
         JournalQueries.ALL.forEach(client::serve);
@@ -121,10 +120,6 @@ public final class JournalEngine implements WorkflowEngine {
         return client.layout().locate(ShardId.DEFAULT_GROUP, key.type(), key.key());
     }
 
-    <A, T> @Nullable T read(ShardId shard, Consistency level, ShardQuery<A, T> query, A argument) {
-        return client.read(shard, level, query, argument);
-    }
-
     JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
         JournalReply reply = client.call(shard, command, options);
         return switch (reply.status()) {
@@ -157,7 +152,7 @@ public final class JournalEngine implements WorkflowEngine {
     }
 
     @Override
-    public List<Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+    public List<StartOutcome> startAll(List<String> keys, List<StoredStart> starts) {
         return starter.startAll(keys, starts);
     }
 
@@ -191,7 +186,7 @@ public final class JournalEngine implements WorkflowEngine {
     @Override
     public Optional<Snapshot> find(String type, String name) {
         RunKey key = new RunKey(type, name);
-        return Optional.ofNullable(read(shard(key), Consistency.LINEARIZABLE, JournalQueries.FIND, key));
+        return Optional.ofNullable(client.read(shard(key), Consistency.LINEARIZABLE, JournalQueries.FIND, key));
     }
 
     /** Every state of the run lies within the application's call, so even a lagging replica answers linearizably. */
@@ -217,8 +212,8 @@ public final class JournalEngine implements WorkflowEngine {
         // A wrong cursor must fail here, and not on another node.
         SearchPages.after(search);
         Stream<WorkflowInfo> found = shards().stream()
-                .map(shard ->
-                        Objects.requireNonNull(read(shard, Consistency.LINEARIZABLE, JournalQueries.SEARCH, search)))
+                .map(shard -> Objects.requireNonNull(
+                        client.read(shard, Consistency.LINEARIZABLE, JournalQueries.SEARCH, search)))
                 .flatMap(infos -> infos.infos().stream());
         return SearchPages.first(found, search.limit(), false);
     }
@@ -226,8 +221,8 @@ public final class JournalEngine implements WorkflowEngine {
     @Override
     public List<WorkflowSearch.Count> counts() {
         return shards().stream()
-                .map(shard ->
-                        Objects.requireNonNull(read(shard, Consistency.LINEARIZABLE, JournalQueries.COUNTS, true)))
+                .map(shard -> Objects.requireNonNull(
+                        client.read(shard, Consistency.LINEARIZABLE, JournalQueries.COUNTS, true)))
                 .flatMap(counts -> counts.counts().stream())
                 .toList();
     }
@@ -239,7 +234,8 @@ public final class JournalEngine implements WorkflowEngine {
         int limit = query.limit();
         JournalQueries.Page page = new JournalQueries.Page(query, after, limit + 1);
         Stream<WorkflowInfo> found = shards().stream()
-                .map(shard -> Objects.requireNonNull(read(shard, Consistency.LINEARIZABLE, JournalQueries.PAGE, page)))
+                .map(shard ->
+                        Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.PAGE, page)))
                 .flatMap(infos -> infos.infos().stream());
         return Pages.first(found, limit, false);
     }
@@ -251,7 +247,7 @@ public final class JournalEngine implements WorkflowEngine {
 
     @Override
     public void replayLocally(OpenWork.Listener listener) {
-        shards().forEach(shard -> verifier.replayLocally(client, shard, listener));
+        shards().forEach(shard -> verifier.replayLocally(shard, listener));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
@@ -141,7 +142,7 @@ final class JournalStarter {
                 queues.checkRoom(start.options().queue(), waitsAtOnce(start) ? 1 : 0);
             }
         } catch (OverloadedException full) {
-            if (engine.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null) {
+            if (client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null) {
                 throw full;
             }
         }
@@ -173,7 +174,7 @@ final class JournalStarter {
         checkRoom(start, key.key());
         // The context must not fail a start, so it is left out while an older member would drop it.
         boolean level2 = launch.context().isEmpty() ? client.level(shard) >= 2 : client.awaitLevel2(shard);
-        boolean absent = !level2 && engine.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
+        boolean absent = !level2 && client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
         String once = launch.idempotencyKey();
         JournalReply reply = engine.call(
                 key,
@@ -185,7 +186,7 @@ final class JournalStarter {
         return new WorkflowEngine.Launched(runId.toString(), reply.created() || absent);
     }
 
-    List<WorkflowEngine.Outcome> startAll(List<String> keys, List<StoredStart> starts) {
+    List<StartOutcome> startAll(List<String> keys, List<StoredStart> starts) {
         Map<ShardId, ArrayDeque<Batch>> batches = batches(keys, starts);
         try {
             checkRoom(batches, starts);
@@ -194,15 +195,14 @@ final class JournalStarter {
             List<Integer> absent = IntStream.range(0, keys.size())
                     .filter(i -> {
                         RunKey key = new RunKey(starts.get(i).type(), keys.get(i));
-                        return engine.read(engine.shard(key), Consistency.LOCAL, JournalQueries.FIND, key) == null;
+                        return client.read(engine.shard(key), Consistency.LOCAL, JournalQueries.FIND, key) == null;
                     })
                     .boxed()
                     .toList();
             List<StoredStart> rest = absent.stream().map(starts::get).toList();
             checkRoom(batches(absent.stream().map(keys::get).toList(), rest), rest);
         }
-        List<WorkflowEngine.Outcome> outcomes =
-                new ArrayList<>(Collections.nCopies(keys.size(), WorkflowEngine.Outcome.CREATED));
+        List<StartOutcome> outcomes = new ArrayList<>(Collections.nCopies(keys.size(), StartOutcome.CREATED));
         while (!batches.isEmpty()) {
             Map<Batch, CompletableFuture<JournalReply>> replies = new LinkedHashMap<>();
             batches.forEach((shard, left) -> {

@@ -43,6 +43,7 @@ public final class Verifier {
     private static final String PENDING = "MUSTER-0889 the open workflows have not been verified yet";
 
     private final JournalEngine engine;
+    private final PartClient<JournalState, ?, ?> client;
     private final Host host;
     private final boolean required;
     private final Driver driver;
@@ -50,7 +51,9 @@ public final class Verifier {
     private volatile @Nullable String mismatch = PENDING;
     private long notBefore;
 
-    Verifier(JournalEngine engine, MusterNode node) {
+    Verifier(JournalEngine engine, PartClient<JournalState, ?, ?> client) {
+        MusterNode node = client.node();
+        this.client = client;
         this.engine = engine;
         this.host = node.host();
         this.required =
@@ -143,10 +146,10 @@ public final class Verifier {
     private void replayAll(List<WorkflowState> states, Consumer<WorkflowMismatch> report) {
         for (ShardId shard : engine.shards()) {
             // One read for all states, so that an execution that changes its state is not missed.
-            JournalQueries.Keys open = engine.read(
+            JournalQueries.Keys open = client.read(
                     shard, Consistency.LINEARIZABLE, JournalQueries.KEYS, new JournalQueries.States(states));
             for (RunKey key : Objects.requireNonNull(open).keys()) {
-                JournalTables.Copy copy = engine.read(shard, Consistency.LOCAL, JournalQueries.COPY, key);
+                JournalTables.Copy copy = client.read(shard, Consistency.LOCAL, JournalQueries.COPY, key);
                 String difference = copy == null || copy.execution().state().closed() ? null : replay(key, copy, false);
                 if (copy != null && difference != null) {
                     report.accept(new WorkflowMismatch(
@@ -164,7 +167,7 @@ public final class Verifier {
     }
 
     /** Reports each open execution in this node's replica of a shard. Needs no leader. */
-    void replayLocally(PartClient<JournalState, ?, ?> client, ShardId shard, OpenWork.Listener listener) {
+    void replayLocally(ShardId shard, OpenWork.Listener listener) {
         JournalQueries.States open =
                 new JournalQueries.States(List.of(WorkflowState.RUNNING, WorkflowState.WAITING, WorkflowState.PARKED));
         for (RunKey key :

@@ -2,7 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.Added;
 import io.muster.service.internal.Bytes;
-import io.muster.service.workflow.internal.WorkflowEngine;
+import io.muster.service.workflow.StartOutcome;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +29,8 @@ public record JournalReply(
     static final JournalReply FULL = of(Status.FULL);
 
     /** The order is stored. */
-    public static final List<WorkflowEngine.Outcome> OUTCOMES =
-            List.of(WorkflowEngine.Outcome.CREATED, WorkflowEngine.Outcome.EXISTS, WorkflowEngine.Outcome.CONFLICT);
+    public static final List<StartOutcome> OUTCOMES =
+            List.of(StartOutcome.CREATED, StartOutcome.EXISTS, StartOutcome.CONFLICT);
 
     /** The outcome of a command. */
     public enum Status {
