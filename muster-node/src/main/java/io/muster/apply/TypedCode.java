@@ -2,9 +2,9 @@ package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
+import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
-import io.muster.codec.ReleaseFingerprint;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
 import io.muster.release.ApplicationCode;

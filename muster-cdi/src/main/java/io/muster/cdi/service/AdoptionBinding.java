@@ -2,6 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.CdiKeys;
+import io.muster.cdi.extension.model.Members;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import java.lang.annotation.Annotation;
@@ -68,7 +69,7 @@ public final class AdoptionBinding implements ServiceBinding {
 
     @Override
     public void inspect(Class<?> bean, Inspection inspection) {
-        for (Method method : enabled(inspection.config()) ? Inspection.methods(bean) : List.<Method>of()) {
+        for (Method method : enabled(inspection.config()) ? Members.methods(bean) : List.<Method>of()) {
             if (!foreign(method)) {
                 continue;
             }

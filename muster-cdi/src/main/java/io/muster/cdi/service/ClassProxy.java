@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.cdi.extension.model.Members;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -92,7 +93,7 @@ final class ClassProxy {
 
     private Generated generate() throws ReflectiveOperationException, IOException {
         Map<String, Method> bySignature = new TreeMap<>();
-        Stream.concat(Inspection.methods(type).stream(), Stream.of(type.getMethods()))
+        Stream.concat(Members.methods(type).stream(), Stream.of(type.getMethods()))
                 .filter(method -> method.getDeclaringClass() != Object.class)
                 .forEach(method -> bySignature.putIfAbsent(method.getName() + descriptor(method), method));
         Method[] methods = bySignature.values().stream()

@@ -4,6 +4,7 @@ import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Replicated;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeVariables;
@@ -168,7 +169,7 @@ final class EntityBinding implements ServiceBinding {
     private static void checkSql(Method declared, List<Class<?>> members, Inspection inspection) {
         for (Class<?> member : members) {
             if (declared.getDeclaringClass().isAssignableFrom(member)) {
-                Method implemented = Inspection.methods(member).stream()
+                Method implemented = Members.methods(member).stream()
                         .filter(method -> method.getName().equals(declared.getName())
                                 && Inspection.parameters(member, method)
                                         .equals(Inspection.parameters(member, declared)))
@@ -181,7 +182,7 @@ final class EntityBinding implements ServiceBinding {
 
     private static void checkMethods(Class<?> bean, boolean member, Problems problems) {
         int hooks = 0;
-        for (Method method : Inspection.methods(bean)) {
+        for (Method method : Members.methods(bean)) {
             String where = bean.getSimpleName() + "." + method.getName();
             if (method.isAnnotationPresent(Rpc.class)) {
                 problems.error(

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.ReadOnly;
+import io.muster.cdi.extension.model.Members;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.inject.Disposes;
@@ -47,13 +48,13 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
     static List<InjectionSite> of(Class<?> type) {
         List<InjectionSite> sites = new ArrayList<>();
         for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
-            for (Field field : Inspection.declared(owner::getDeclaredFields)) {
+            for (Field field : Members.declared(owner::getDeclaredFields)) {
                 if (injected(field)) {
                     sites.add(site(field.getGenericType(), field, owner.getSimpleName() + "." + field.getName()));
                 }
             }
-            List<Executable> callables = new ArrayList<>(Inspection.declared(owner::getDeclaredMethods));
-            callables.addAll(Inspection.declared(owner::getDeclaredConstructors));
+            List<Executable> callables = new ArrayList<>(Members.declared(owner::getDeclaredMethods));
+            callables.addAll(Members.declared(owner::getDeclaredConstructors));
             for (Executable callable : callables) {
                 String place = owner.getSimpleName() + (callable instanceof Method ? "." + callable.getName() : "");
                 for (Parameter parameter : injected(callable)) {

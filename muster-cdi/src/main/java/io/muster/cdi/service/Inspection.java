@@ -9,12 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,32 +75,10 @@ public final class Inspection {
                 .strip();
     }
 
-    /** Returns the methods of a class and its superclasses, without those that are overridden, in a stable order. */
-    public static List<Method> methods(Class<?> type) {
-        Map<String, Method> methods = new TreeMap<>();
-        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
-            for (Method method : declared(owner::getDeclaredMethods)) {
-                if (!method.isSynthetic()) {
-                    methods.putIfAbsent(method.getName() + Arrays.toString(method.getParameterTypes()), method);
-                }
-            }
-        }
-        return List.copyOf(methods.values());
-    }
-
     /** Returns the parameter classes of a method, with the type arguments that a bean gives to its supertypes. */
     static List<Class<?>> parameters(Class<?> bean, Method method) {
         return Arrays.stream(new TypeVariables(bean).resolve(method.getGenericParameterTypes()))
                 .<Class<?>>map(TypeVariables::erasure)
                 .toList();
-    }
-
-    /** A library's bean may name classes that are absent; it then uses no service. */
-    static <T> List<T> declared(Supplier<T[]> members) {
-        try {
-            return List.of(members.get());
-        } catch (LinkageError e) {
-            return List.of();
-        }
     }
 }

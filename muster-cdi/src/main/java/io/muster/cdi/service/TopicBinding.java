@@ -4,6 +4,7 @@ import io.muster.Member;
 import io.muster.MusterConfig;
 import io.muster.cdi.ChangeStream;
 import io.muster.cdi.TopicConsumer;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -107,7 +108,7 @@ final class TopicBinding implements ServiceBinding {
                 feeds.put(topic, new ChangeSource.Feed(topic, stream.events(), MessageType.of(stream.events())));
             });
         }
-        for (Method method : Inspection.methods(bean)) {
+        for (Method method : Members.methods(bean)) {
             TopicConsumer annotation = method.getAnnotation(TopicConsumer.class);
             if (annotation != null) {
                 String where = bean.getSimpleName() + "." + method.getName();

@@ -3,6 +3,7 @@ package io.muster.cdi.service;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -103,8 +104,8 @@ final class WorkflowBinding implements ServiceBinding {
     /** Returns the methods of a class and its superclasses, and the activities that it inherits as default methods. */
     private static List<Method> methods(Class<?> bean) {
         return Stream.concat(
-                        Inspection.methods(bean).stream(),
-                        Inspection.declared(bean::getMethods).stream()
+                        Members.methods(bean).stream(),
+                        Members.declared(bean::getMethods).stream()
                                 .filter(method -> method.isDefault()
                                         && !method.isSynthetic()
                                         && method.isAnnotationPresent(Activity.class))
@@ -127,7 +128,7 @@ final class WorkflowBinding implements ServiceBinding {
     private static boolean declaredAbove(Class<?> bean, Class<?> type, Method method) {
         return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
                 .filter(parent -> parent != Object.class)
-                .anyMatch(parent -> Inspection.declared(parent::getDeclaredMethods).stream()
+                .anyMatch(parent -> Members.declared(parent::getDeclaredMethods).stream()
                                 .anyMatch(other ->
                                         other.isAnnotationPresent(Activity.class) && sameSignature(bean, other, method))
                         || declaredAbove(bean, parent, method));

@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.replica;
 
+import io.muster.bytecode.CodeFingerprint;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;

@@ -6,6 +6,7 @@ import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -32,7 +33,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
@@ -176,17 +176,15 @@ final class ClassCheck {
     }
 
     private void fields() {
-        for (Class<?> at = javaClass; at != null && at != Object.class; at = at.getSuperclass()) {
-            for (Field field : at.getDeclaredFields()) {
-                if (Modifier.isPublic(field.getModifiers())
-                        && !Modifier.isStatic(field.getModifiers())
-                        && !field.isSynthetic()) {
-                    problems.error(
-                            1009,
-                            at.getSimpleName() + "." + field.getName(),
-                            "is a public field, so callers would access the field of a proxy. Make it private and"
-                                    + " add a read method");
-                }
+        for (Field field : Members.fields(javaClass).toList()) {
+            if (Modifier.isPublic(field.getModifiers())
+                    && !Modifier.isStatic(field.getModifiers())
+                    && !field.isSynthetic()) {
+                problems.error(
+                        1009,
+                        field.getDeclaringClass().getSimpleName() + "." + field.getName(),
+                        "is a public field, so callers would access the field of a proxy. Make it private and"
+                                + " add a read method");
             }
         }
         for (AnnotatedField<?> field : type.getFields()) {
@@ -327,10 +325,7 @@ final class ClassCheck {
     }
 
     private String at(AnnotatedMethod<?> method) {
-        String parameters = Arrays.stream(method.getJavaMember().getParameterTypes())
-                .map(Class::getSimpleName)
-                .reduce((a, b) -> a + "," + b)
-                .orElse("");
-        return where + "." + method.getJavaMember().getName() + "(" + parameters + ")";
+        return where + "."
+                + MethodTable.id(method.getJavaMember(), method.getJavaMember().getParameterCount());
     }
 }

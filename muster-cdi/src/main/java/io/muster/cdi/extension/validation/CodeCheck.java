@@ -1,6 +1,9 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.ApplyContext;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -9,13 +12,13 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,35 +105,32 @@ final class CodeCheck {
      * which are then part of the logged command.
      */
     void firedEvents() {
-        for (Method write : table.writes().values()) {
-            boolean fires = walk.from(write, javaClass, call -> true).steps().stream()
-                    .anyMatch(step -> step.use().isCall()
-                            && step.type() == Event.class
-                            && step.use().name().startsWith("fire"));
-            if (fires) {
-                problems.warning(
-                        1601,
-                        table.where(write),
-                        "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
-                                + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
-                                + " after the write");
-            }
-        }
+        warnOfCalls(
+                Event.class,
+                "fire.*",
+                1601,
+                "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
+                        + " every restart. Use ApplyContext.publish(event), which reaches the same observers after the write");
     }
 
     /** Warns, on a client, of the writes that publish events. */
     void publishedEvents() {
+        warnOfCalls(
+                ApplyContext.class,
+                "publish",
+                1608,
+                "publishes events, which only the observers on members get. On a client, observe EventsMissed"
+                        + " and read the bean again");
+    }
+
+    /** Warns of each write that reaches a method of a type whose name matches a pattern. */
+    private void warnOfCalls(Class<?> type, String methods, int problem, String text) {
         for (Method write : table.writes().values()) {
-            boolean publishes = walk.from(write, javaClass, call -> true).steps().stream()
+            if (walk.from(write, javaClass, call -> true).steps().stream()
                     .anyMatch(step -> step.use().isCall()
-                            && step.type() == ApplyContext.class
-                            && step.use().name().equals("publish"));
-            if (publishes) {
-                problems.warning(
-                        1608,
-                        table.where(write),
-                        "publishes events, which only the observers on members get. On a client, observe EventsMissed"
-                                + " and read the bean again");
+                            && step.type() == type
+                            && step.use().name().matches(methods))) {
+                problems.warning(problem, table.where(write), text);
             }
         }
     }
@@ -163,15 +163,10 @@ final class CodeCheck {
         if (step.use().opcode() != ClassFile.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
             return null;
         }
-        for (Class<?> at = step.type(); at != null && at != Object.class; at = at.getSuperclass()) {
-            for (Field field : at.getDeclaredFields()) {
-                if (field.getName().equals(step.use().name())) {
-                    boolean state = !Modifier.isTransient(field.getModifiers()) && !injected.contains(field);
-                    return state ? at.getSimpleName() + "." + field.getName() : null;
-                }
-            }
-        }
-        return null;
+        return Members.field(step.type(), step.use().name())
+                .filter(field -> !Modifier.isTransient(field.getModifiers()) && !injected.contains(field))
+                .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
+                .orElse(null);
     }
 
     /** The write that a call reaches; null if it reaches none. */
@@ -180,23 +175,14 @@ final class CodeCheck {
             return null;
         }
         if (step.type().isAssignableFrom(javaClass)) {
-            return find(table.writes().values(), step);
+            return find(table.writes().values().stream(), step);
         }
-        for (Class<?> receiver : receivers(step.type())) {
-            Class<?> at = receiver;
-            while (at != null && at != Object.class) {
-                Method found = find(
-                        Arrays.stream(at.getDeclaredMethods())
-                                .filter(method -> WriteAnnotations.isWrite(method))
-                                .toList(),
-                        step);
-                if (found != null) {
-                    return found;
-                }
-                at = at.getSuperclass();
-            }
-        }
-        return null;
+        return find(
+                receivers(step.type()).stream()
+                        .flatMap(Members::hierarchy)
+                        .flatMap(at -> Stream.of(at.getDeclaredMethods()))
+                        .filter(WriteAnnotations::isWrite),
+                step);
     }
 
     /**
@@ -216,12 +202,9 @@ final class CodeCheck {
                 .toList();
     }
 
-    private static @Nullable Method find(Iterable<Method> writes, CodeWalk.Step step) {
-        for (Method write : writes) {
-            if ((write.getName() + CodeWalk.descriptor(write)).equals(step.use().method())) {
-                return write;
-            }
-        }
-        return null;
+    private static @Nullable Method find(Stream<Method> writes, CodeWalk.Step step) {
+        return writes.filter(write -> Classes.signature(write).equals(step.use().method()))
+                .findFirst()
+                .orElse(null);
     }
 }

@@ -1,14 +1,14 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
-import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,6 @@ final class CodeWalk {
             List.of("java.", "javax.", "jdk.", "sun.", "jakarta.", "org.eclipse.microprofile.", "io.muster.codec.");
 
     private final Map<Class<?>, ClassFile> files = new HashMap<>();
-    private final Set<Class<?>> unreadable = new HashSet<>();
 
     /**
      * A store, call or instantiation in reachable code.
@@ -73,7 +72,7 @@ final class CodeWalk {
         Set<Place> seen = new LinkedHashSet<>();
         List<Step> steps = new ArrayList<>();
         boolean complete = true;
-        open.add(new Place(start.getDeclaringClass(), start.getName() + descriptor(start)));
+        open.add(new Place(start.getDeclaringClass(), Classes.signature(start)));
         while (!open.isEmpty()) {
             Place place = open.remove();
             if (!seen.add(place)) {
@@ -105,13 +104,11 @@ final class CodeWalk {
     private record Place(Class<?> type, String method) {}
 
     private @Nullable List<ClassFile.Use> uses(Place place) {
-        if (unreadable.contains(place.type())) {
-            return null;
-        }
+
         try {
             return file(place.type()).uses(place.method());
         } catch (IOException e) {
-            unreadable.add(place.type());
+
             return null;
         }
     }
@@ -122,15 +119,9 @@ final class CodeWalk {
             // Reported as a step, but not followed.
             return Event.class;
         }
-        if (name.startsWith("[") || isForeign(name)) {
-            return null;
-        }
-        try {
-            return Class.forName(name, false, from.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError e) {
-            // Optional dependency of the application; code that needs it cannot run here.
-            return null;
-        }
+        return name.startsWith("[") || isForeign(name)
+                ? null
+                : Classes.load(name, from).orElse(null);
     }
 
     /** The method that a call runs: looked for from the bean upwards if the call may be one on the bean itself. */
@@ -141,25 +132,14 @@ final class CodeWalk {
                 if (isForeign(at.getName())) {
                     return null;
                 }
-                if (file(at).declares(use.method())) {
+                if (file(at).methods().contains(use.method())) {
                     return new Place(at, use.method());
                 }
             } catch (IOException e) {
-                unreadable.add(at);
+
                 return null;
             }
         }
         return null;
-    }
-
-    /** Descriptor of a method as class files write it. */
-    static String descriptor(Executable method) {
-        StringBuilder text = new StringBuilder("(");
-        for (Class<?> parameter : method.getParameterTypes()) {
-            text.append(parameter.descriptorString());
-        }
-        return text.append(')')
-                .append(method instanceof Method named ? named.getReturnType().descriptorString() : "V")
-                .toString();
     }
 }

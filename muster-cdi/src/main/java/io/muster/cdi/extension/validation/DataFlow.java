@@ -1,20 +1,18 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.cdi.DeterminismReviewed;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.ClassFile.Descriptor;
+import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.WriteAnnotations;
-import io.muster.cdi.extension.validation.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import jakarta.inject.Provider;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +36,7 @@ final class DataFlow {
     private static final int STEPS_MAX = 300_000;
     private static final int DEPTH_MAX = 64;
 
-    private final Class<?> bean;
-    private final CodeWalk code;
+    private final ApplicationClasses application;
     private final boolean entersWrites;
     private final Heap heap = new Heap();
     private final FieldModel fields;
@@ -74,14 +70,7 @@ final class DataFlow {
         /** Loads a class that the instruction refers to; null if it is missing. */
         @Nullable
         Class<?> load(String internalName) {
-            try {
-                return Class.forName(
-                        internalName.replace('/', '.'),
-                        false,
-                        site.chain().type().getClassLoader());
-            } catch (ClassNotFoundException | LinkageError e) {
-                return null;
-            }
+            return Classes.load(internalName, site.chain().type()).orElse(null);
         }
     }
 
@@ -109,8 +98,7 @@ final class DataFlow {
      */
     record Entry(Class<?> owner, String method, List<Value> arguments) {
         static Entry of(Executable target, List<Value> arguments) {
-            String name = target instanceof Method ? target.getName() : "<init>";
-            return new Entry(target.getDeclaringClass(), name + CodeWalk.descriptor(target), arguments);
+            return new Entry(target.getDeclaringClass(), Classes.signature(target), arguments);
         }
     }
 
@@ -122,8 +110,7 @@ final class DataFlow {
      * @param entersWrites whether to follow calls of writes
      */
     DataFlow(Class<?> bean, CodeWalk code, Predicate<Field> injected, boolean entersWrites) {
-        this.bean = bean;
-        this.code = code;
+        this.application = new ApplicationClasses(bean, code);
         this.entersWrites = entersWrites;
         this.local = null;
         this.fields = new FieldModel(this, injected, null);
@@ -131,8 +118,7 @@ final class DataFlow {
 
     /** Prepares an analysis that also follows the fields that are not state. */
     DataFlow(Class<?> bean, CodeWalk code, LocalFields local) {
-        this.bean = bean;
-        this.code = code;
+        this.application = new ApplicationClasses(bean, code);
         this.entersWrites = true;
         this.local = local;
         this.fields = new FieldModel(this, local::isInjectionPoint, local);
@@ -145,7 +131,7 @@ final class DataFlow {
      */
     Findings analyze(Method method) throws IOException {
         List<Value> arguments = new ArrayList<>(Collections.nCopies(method.getParameterCount(), Value.NONE));
-        arguments.addFirst(Value.of(new HeapObject.Bean(bean)));
+        arguments.addFirst(Value.of(new HeapObject.Bean(application.bean())));
         return analyze(List.of(Entry.of(method, arguments)));
     }
 
@@ -160,7 +146,8 @@ final class DataFlow {
                         null,
                         entry.owner(),
                         entry.method(),
-                        isReviewed(bean) || isReviewed(entry.owner(), entry.method())))
+                        ApplicationClasses.isReviewed(application.bean())
+                                || ApplicationClasses.isReviewed(entry.owner(), entry.method())))
                 .toList();
         int version;
         // Only the last pass counts: it is the first that sees the complete heap.
@@ -188,6 +175,10 @@ final class DataFlow {
     /** Returns the result of the last call that was analyzed. */
     Value returned() {
         return result;
+    }
+
+    ApplicationClasses application() {
+        return application;
     }
 
     Heap heap() {
@@ -358,7 +349,7 @@ final class DataFlow {
                     };
             if (object instanceof HeapObject.Lambda lambda && lambda.method().equals(use.name())) {
                 returned = returned.or(apply(context, lambda, arguments.subList(1, arguments.size())));
-            } else if (type != null && isApplication(type) && owner.isAssignableFrom(type)) {
+            } else if (type != null && application.contains(type) && owner.isAssignableFrom(type)) {
                 Value exact = Value.of(object).dependingOn(receiver);
                 returned = returned.or(invoke(context, type, use, withReceiver(exact, arguments)));
             } else {
@@ -366,7 +357,7 @@ final class DataFlow {
             }
         }
         if (receiver.objects().isEmpty() || !others.objects().isEmpty()) {
-            for (Class<?> type : variants(owner)) {
+            for (Class<?> type : application.variants(owner)) {
                 returned = returned.or(invoke(context, type, use, withReceiver(others, arguments)));
             }
         }
@@ -379,23 +370,8 @@ final class DataFlow {
         return replaced;
     }
 
-    /** Returns the classes that a receiver may have. Enum constants are left out: callers often use just one. */
-    private List<Class<?>> variants(Class<?> type) {
-        if (!type.isSealed() || type.isEnum() || !isApplication(type)) {
-            return List.of(type);
-        }
-        List<Class<?>> variants = new ArrayList<>();
-        if (!Modifier.isAbstract(type.getModifiers())) {
-            variants.add(type);
-        }
-        for (Class<?> permitted : type.getPermittedSubclasses()) {
-            variants.addAll(variants(permitted));
-        }
-        return variants;
-    }
-
     private Value invoke(Context context, Class<?> type, ClassFile.Use use, List<Value> arguments) throws IOException {
-        Class<?> owner = declaring(type, use.method());
+        Class<?> owner = application.declaring(type, use.method());
         if (owner == null) {
             boolean distrusted = local != null && !local.trustsLibraries() && !JdkModel.isJdk(type) && !type.isEnum();
             String what = type.getSimpleName() + "." + use.name() + "()";
@@ -403,12 +379,13 @@ final class DataFlow {
                     context, type, use, arguments, distrusted ? source(context, Kind.LIBRARY, what) : Value.NONE);
         }
         CallChain caller = context.site().chain();
-        AnnotatedElement callee = executable(owner, use.method());
+        AnnotatedElement callee = ApplicationClasses.executable(owner, use.method());
         if (caller.contains(owner, use.method())
                 || (!entersWrites && callee != null && WriteAnnotations.isWrite(callee))) {
             return Value.NONE;
         }
-        CallChain chain = caller.then(context.site().index(), owner, use.method(), isReviewed(owner, use.method()));
+        CallChain chain = caller.then(
+                context.site().index(), owner, use.method(), ApplicationClasses.isReviewed(owner, use.method()));
         return interpret(context, chain, use.method(), arguments);
     }
 
@@ -423,67 +400,11 @@ final class DataFlow {
             for (int i = 0; i < parameters.size(); i++) {
                 slots.addAll(Collections.nCopies(Descriptor.slots(parameters.get(i)), arguments.get(receivers + i)));
             }
-            returned = new MethodInterpreter(this, code.file(chain.type()).body(method), chain, context).run(slots);
+            returned = new MethodInterpreter(
+                            this, application.files().file(chain.type()).body(method), chain, context)
+                    .run(slots);
             visited.put(visit, returned);
         }
         return returned;
-    }
-
-    /** Returns the application class or interface with the code of a method, or null. */
-    private @Nullable Class<?> declaring(@Nullable Class<?> type, String method) {
-        if (type == null || !isApplication(type)) {
-            return null;
-        }
-        try {
-            if (code.file(type).declares(method)) {
-                return type;
-            }
-        } catch (IOException e) {
-            return null;
-        }
-        Class<?> found = declaring(type.getSuperclass(), method);
-        for (Class<?> parent : type.getInterfaces()) {
-            found = found == null ? declaring(parent, method) : found;
-        }
-        return found;
-    }
-
-    /** The application is the bean's superclasses and the packages under the bean's root, such as {@code com.acme}. */
-    boolean isApplication(Class<?> type) {
-        return !type.isArray()
-                && !JdkModel.isJdk(type)
-                && (root(type).equals(root(bean)) || type.isAssignableFrom(bean));
-    }
-
-    private static String root(Class<?> type) {
-        String[] names = type.getPackageName().split("\\.", -1);
-        return names.length > 1 && names[0].length() <= 3 ? names[0] + "." + names[1] : names[0];
-    }
-
-    private static boolean isReviewed(Class<?> owner, String method) {
-        return isReviewed(owner) || isReviewed(executable(owner, method));
-    }
-
-    private static boolean isReviewed(@Nullable AnnotatedElement element) {
-        DeterminismReviewed review = element == null ? null : element.getAnnotation(DeterminismReviewed.class);
-        return review != null && !review.value().isBlank();
-    }
-
-    private static @Nullable AnnotatedElement executable(Class<?> owner, String method) {
-        for (Method candidate : owner.getDeclaredMethods()) {
-            if (method.startsWith(candidate.getName())
-                    && method.equals(candidate.getName() + CodeWalk.descriptor(candidate))) {
-                return candidate;
-            }
-        }
-        for (Constructor<?> candidate : owner.getDeclaredConstructors()) {
-            String signature = Arrays.stream(candidate.getParameterTypes())
-                    .map(Class::descriptorString)
-                    .collect(Collectors.joining("", "<init>(", ")V"));
-            if (method.equals(signature)) {
-                return candidate;
-            }
-        }
-        return null;
     }
 }

@@ -1,5 +1,7 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -165,7 +167,10 @@ final class FieldModel {
             return flow.source(context, Kind.STATIC_FIELD, "the static field " + name(field));
         }
         Class<?> owner = field.getDeclaringClass();
-        if (local == null || field.isSynthetic() || field.isEnumConstant() || !flow.isApplication(owner)) {
+        if (local == null
+                || field.isSynthetic()
+                || field.isEnumConstant()
+                || !flow.application().contains(owner)) {
             return Value.NONE;
         }
         if (isInitializing(context.site().chain()) && staticValues.containsKey(field)) {
@@ -230,13 +235,6 @@ final class FieldModel {
     }
 
     private static @Nullable Field find(Context context, ClassFile.Use use) {
-        for (Class<?> at = context.load(use.owner()); at != null; at = at.getSuperclass()) {
-            for (Field field : at.getDeclaredFields()) {
-                if (field.getName().equals(use.name())) {
-                    return field;
-                }
-            }
-        }
-        return null;
+        return Members.field(context.load(use.owner()), use.name()).orElse(null);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,5 +1,7 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -35,7 +37,7 @@ public final class InjectedConstructor {
     private static boolean hasAddedConstructor(Class<?> type, Constructor<?> other) {
         try {
             ClassFile file = ClassFile.of(type);
-            return !file.hasDebugTables(PLAIN) && file.hasDebugTables("<init>" + CodeWalk.descriptor(other));
+            return !file.hasDebugTables(PLAIN) && file.hasDebugTables(Classes.signature(other));
         } catch (IOException e) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.cdi.extension.validation.ClassFile.Descriptor;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import java.io.IOException;

@@ -122,7 +122,7 @@ final class LocalFields {
         Map<Field, Value> values = new HashMap<>();
         DataFlow flow = flow();
         try {
-            if (code.file(type).declares(STATIC_INITIALIZER)) {
+            if (code.file(type).methods().contains(STATIC_INITIALIZER)) {
                 flow.analyze(List.of(new Entry(type, STATIC_INITIALIZER, List.of())));
                 flow.fields().staticValues().forEach((field, value) -> values.put(field, export(flow, value, field)));
             }
@@ -149,7 +149,7 @@ final class LocalFields {
             }
             List<Entry> entries = new ArrayList<>();
             for (Executable initializer : initializers(type)) {
-                if (flow.isApplication(initializer.getDeclaringClass())) {
+                if (flow.application().contains(initializer.getDeclaringClass())) {
                     entries.add(entry(initializer, instance, variables));
                 }
             }
@@ -212,7 +212,7 @@ final class LocalFields {
 
     private @Nullable Value product(Class<?> owner, Member producer) {
         DataFlow flow = flow();
-        if (!flow.isApplication(owner)) {
+        if (!flow.application().contains(owner)) {
             return null;
         }
         if (products.putIfAbsent(producer, Value.NONE) == null) {
@@ -239,7 +239,7 @@ final class LocalFields {
         Value all = value;
         for (HeapObject object : value.objects()) {
             if (object instanceof HeapObject.Local local
-                    && (local.type() == null || !flow.isApplication(local.type()))) {
+                    && (local.type() == null || !flow.application().contains(local.type()))) {
                 if (holder != null) {
                     objects.add(new HeapObject.Held(holder));
                 }
@@ -254,7 +254,7 @@ final class LocalFields {
         for (HeapObject object : all.objects()) {
             if (!(object instanceof HeapObject.Local local)) {
                 objects.add(object);
-            } else if (local.type() != null && flow.isApplication(local.type())) {
+            } else if (local.type() != null && flow.application().contains(local.type())) {
                 objects.add(new HeapObject.Shared(local.type(), false));
             }
         }

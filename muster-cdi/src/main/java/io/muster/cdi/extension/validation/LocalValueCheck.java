@@ -204,7 +204,8 @@ public final class LocalValueCheck {
         List<Value> arguments = new ArrayList<>();
         for (Type declared : write.getGenericParameterTypes()) {
             Class<?> type = TypeVariables.erasure(variables.resolve(declared));
-            boolean mutable = flow.isApplication(type) && !type.isRecord() && !type.isEnum() && !type.isInterface();
+            boolean mutable =
+                    flow.application().contains(type) && !type.isRecord() && !type.isEnum() && !type.isInterface();
             arguments.add(
                     mutable
                             ? Value.of(new HeapObject.Local(new CallChain.Site(caller, arguments.size()), type))

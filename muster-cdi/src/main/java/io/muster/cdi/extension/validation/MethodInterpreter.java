@@ -1,7 +1,9 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.cdi.extension.validation.ClassFile.Descriptor;
-import io.muster.cdi.extension.validation.MethodBody.Instruction;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.ClassFile.Descriptor;
+import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.MethodBody.Instruction;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

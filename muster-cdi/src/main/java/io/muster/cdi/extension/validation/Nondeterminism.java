@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,9 @@ package io.muster.cdi.extension.validation;
 import io.muster.MusterNode;
 import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.MethodBody;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.StateField;
 import io.muster.codec.TypeVariables;
@@ -62,7 +65,7 @@ public final class ReadAnalysis {
     private final Class<?> bean;
     private final Collection<String> state;
     private final Set<Class<?>> subclasses;
-    private final WorkflowWalk walk;
+    private final ReceiverWalk walk;
     private final Set<Class<?>> data = new HashSet<>();
     private boolean unknown;
 
@@ -76,7 +79,7 @@ public final class ReadAnalysis {
         this.bean = bean;
         this.state = state;
         this.subclasses = subclasses;
-        this.walk = new WorkflowWalk((owner, field) -> List.of(), this::inspect, this::follow);
+        this.walk = new ReceiverWalk((owner, field) -> List.of(), this::inspect, this::follow);
     }
 
     /**
@@ -102,13 +105,13 @@ public final class ReadAnalysis {
     /** Returns the classes that any code of a bean instantiates. An argument of a write cannot hold a subclass. */
     static Set<Class<?>> createdBy(Class<?> bean, Method any, BiFunction<Class<?>, Field, List<Class<?>>> injected) {
         Set<Class<?>> created = new HashSet<>();
-        WorkflowWalk walk = new WorkflowWalk(
+        ReceiverWalk walk = new ReceiverWalk(
                 injected,
                 (method, body, calls) -> calls.stream()
                         .filter(call -> call.use().name().equals("<init>"))
                         .forEach(call -> created.add(call.owner())),
                 (call, receiver, target) -> !isMusters(target.getDeclaringClass()));
-        WorkflowWalk.superclasses(bean)
+        Members.hierarchy(bean)
                 .flatMap(at -> Stream.<Executable>concat(
                         Stream.of(at.getDeclaredConstructors()), Stream.of(at.getDeclaredMethods())))
                 .forEach(walk::enter);
@@ -128,9 +131,9 @@ public final class ReadAnalysis {
         }
     }
 
-    private void inspect(Executable method, MethodBody body, List<WorkflowWalk.Call> calls) {
+    private void inspect(Executable method, MethodBody body, List<ReceiverWalk.Call> calls) {
         Class<?> type = method.getDeclaringClass();
-        for (WorkflowWalk.Call call : calls) {
+        for (ReceiverWalk.Call call : calls) {
             Class<?> owner = call.owner();
             if (isForeign(owner)) {
                 // A class literal could supply constants that the analysis has not seen.
@@ -147,13 +150,13 @@ public final class ReadAnalysis {
                 addCallbacks(owner);
             }
         }
-        unknown |= !WorkflowWalk.fieldsRead(type, body, WorkflowWalk.GETSTATIC).stream()
+        unknown |= !ReceiverWalk.fieldsRead(type, body, ClassFile.GETSTATIC).stream()
                 .allMatch(this::isConstant);
-        unknown |= !WorkflowWalk.fieldsRead(type, body, WorkflowWalk.GETFIELD).stream()
+        unknown |= !ReceiverWalk.fieldsRead(type, body, ClassFile.GETFIELD).stream()
                 .allMatch(this::isKnown);
     }
 
-    private boolean follow(WorkflowWalk.Call call, Class<?> receiver, Executable target) {
+    private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {
         Class<?> type = target.getDeclaringClass();
         unknown |= isForeign(type) ? !isKnown(type, target.getName()) : Modifier.isNative(target.getModifiers());
         return !unknown && !isMusters(type) && !isValue(type);
@@ -221,7 +224,7 @@ public final class ReadAnalysis {
         }
         addCallbacks(type);
         List<Class<?>> own =
-                WorkflowWalk.superclasses(type).takeWhile(at -> !isForeign(at)).toList();
+                Members.hierarchy(type).takeWhile(at -> !isForeign(at)).toList();
         TypeVariables variables = new TypeVariables(type);
         // A constant of an enum is not decoded, so its fields can hold any implementation of their types.
         return own.stream()

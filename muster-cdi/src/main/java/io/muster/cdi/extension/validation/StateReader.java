@@ -2,6 +2,9 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -112,7 +115,7 @@ final class StateReader {
         Class<?> owner = field.getDeclaringClass();
         try {
             for (Constructor<?> constructor : owner.getDeclaredConstructors()) {
-                List<ClassFile.Use> uses = code.file(owner).uses("<init>" + CodeWalk.descriptor(constructor));
+                List<ClassFile.Use> uses = code.file(owner).uses(Classes.signature(constructor));
                 // The instantiation, the call of the constructor, and the assignment.
                 for (int i = 2; i < uses.size(); i++) {
                     if (uses.get(i).opcode() == ClassFile.PUTFIELD
@@ -133,11 +136,9 @@ final class StateReader {
         ObjectState state = codecs.of(type.getJavaClass(), this::isState, "");
         Map<String, Field> fields = new HashMap<>();
         Set<String> twice = new HashSet<>();
-        for (Class<?> at = type.getJavaClass(); at != null && at != Object.class; at = at.getSuperclass()) {
-            for (Field field : at.getDeclaredFields()) {
-                if (!field.isSynthetic() && isState(field) && fields.put(id(field), field) != null) {
-                    twice.add(id(field));
-                }
+        for (Field field : Members.fields(type.getJavaClass()).toList()) {
+            if (!field.isSynthetic() && isState(field) && fields.put(id(field), field) != null) {
+                twice.add(id(field));
             }
         }
         twice.forEach(id -> problems.error(

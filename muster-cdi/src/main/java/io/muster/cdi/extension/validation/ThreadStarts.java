@@ -1,5 +1,7 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.MethodBody;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
+import io.muster.bytecode.MethodBody;
 import io.muster.cdi.Activity;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Workflow;
@@ -14,7 +17,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,7 +51,7 @@ public final class WorkflowCodeCheck {
     private void check(InjectedBeans injected, Problems problems) {
         for (Method run : workflow.getMethods()) {
             if (run.getName().equals("run") && run.getParameterCount() == 2 && !run.isBridge() && !reviewed(run)) {
-                new WorkflowWalk(injected::of, this::inspect, this::follow).from(workflow, run);
+                new ReceiverWalk(injected::of, this::inspect, this::follow).from(workflow, run);
             }
         }
         findings.forEach(text -> problems.error(1675, workflow.getSimpleName() + ".run", text));
@@ -70,7 +72,7 @@ public final class WorkflowCodeCheck {
                         .anyMatch(WorkflowCodeCheck::reviewed);
     }
 
-    private boolean follow(WorkflowWalk.Call call, Class<?> type, Executable target) {
+    private boolean follow(ReceiverWalk.Call call, Class<?> type, Executable target) {
         String name = CallChain.simpleName(type) + "." + target.getName();
         if (target.isAnnotationPresent(Activity.class)) {
             if (call.onThis()) {
@@ -101,9 +103,7 @@ public final class WorkflowCodeCheck {
 
     /** Libraries, such as loggers, read clocks and catch everything for their own purposes. */
     private boolean own(Executable method) {
-        return Objects.equals(
-                method.getDeclaringClass().getProtectionDomain().getCodeSource(),
-                workflow.getProtectionDomain().getCodeSource());
+        return Classes.sameSource(method.getDeclaringClass(), workflow);
     }
 
     private static String place(Executable method) {
@@ -112,11 +112,11 @@ public final class WorkflowCodeCheck {
                 + ". ";
     }
 
-    private void inspect(Executable method, MethodBody body, List<WorkflowWalk.Call> calls) {
+    private void inspect(Executable method, MethodBody body, List<ReceiverWalk.Call> calls) {
         if (!own(method)) {
             return;
         }
-        for (WorkflowWalk.Call call : calls) {
+        for (ReceiverWalk.Call call : calls) {
             ClassFile.Use use = call.use();
             String remedy = ThreadStarts.matches(call.owner(), use) ? NO_THREADS : remedy(use);
             if (remedy != null) {

@@ -6,6 +6,7 @@ import io.muster.Member;
 import io.muster.MusterNode;
 import io.muster.NoQuorumException;
 import io.muster.RequestException;
+import io.muster.bytecode.CodeSources;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeOutline;

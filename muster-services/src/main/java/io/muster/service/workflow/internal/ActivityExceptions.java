@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.bytecode.Classes;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
 import io.muster.codec.FailureCopy;
@@ -9,7 +10,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.internal.bytecode.CatchClauses;
-import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;
@@ -76,7 +76,7 @@ final class ActivityExceptions {
         if (thrown == null) {
             return null;
         }
-        Class<?> type = CodeFingerprint.load(fault.type(), owner).orElse(null);
+        Class<?> type = Classes.load(fault.type(), owner).orElse(null);
         if (type == null
                 || !mayThrow(type)
                 || !CatchClauses.expect(type, Replay.class, ActivityExceptions::isPlumbing)) {

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.bytecode.CodeFingerprint;
 import io.muster.codec.TypeVariables;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
@@ -13,7 +14,6 @@ import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowRegistry;
-import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

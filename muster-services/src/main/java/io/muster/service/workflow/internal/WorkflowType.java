@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
+import io.muster.bytecode.CodeFingerprint;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
@@ -8,7 +9,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
-import io.muster.service.workflow.internal.bytecode.CodeFingerprint;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,7 @@
 package io.muster.service.workflow.internal.bytecode;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import io.muster.service.workflow.ActivityFailedException;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -15,6 +17,13 @@ import java.util.stream.Stream;
 public final class CatchClauses {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
+    private static final ClassValue<Optional<ClassFile>> FILES = new ClassValue<>() {
+        @Override
+        protected Optional<ClassFile> computeValue(Class<?> type) {
+            return ClassFile.find(type);
+        }
+    };
+
     private CatchClauses() {}
 
     /**
@@ -25,8 +34,8 @@ public final class CatchClauses {
      */
     public static boolean expect(Class<?> thrown, Class<?> caller, Predicate<Class<?>> plumbing) {
         return STACK.walk(frames -> frames.takeWhile(frame -> frame.getDeclaringClass() != caller)
-                .filter(frame -> !CodeFingerprint.isOfJdk(frame.getDeclaringClass())
-                        && !plumbing.test(frame.getDeclaringClass()))
+                .filter(frame ->
+                        !Classes.isOfJdk(frame.getDeclaringClass()) && !plumbing.test(frame.getDeclaringClass()))
                 .flatMap(CatchClauses::caughtAt)
                 // The compiler writes these for try-with-resources, and they throw again.
                 .filter(caught -> caught != Throwable.class)
@@ -42,9 +51,9 @@ public final class CatchClauses {
 
     private static Stream<Class<?>> caughtAt(StackWalker.StackFrame frame) {
         Class<?> type = frame.getDeclaringClass();
-        return ClassOutline.of(type).stream()
-                .flatMap(outline -> outline.caughtAt(frame).stream())
-                .map(name -> CodeFingerprint.load(name, type))
+        return FILES.get(type).stream()
+                .flatMap(file -> file.caughtAt(frame).stream())
+                .map(name -> Classes.load(name, type))
                 .flatMap(Optional::stream);
     }
 }

@@ -1,12 +1,17 @@
 package io.muster.service.workflow.internal.bytecode;
 
-import java.nio.ByteBuffer;
+import io.muster.bytecode.ClassFile.Descriptor;
+import io.muster.bytecode.ClassFile.Use;
+import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.MethodBody.Instruction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the string and class constants of one method to the calls that get them, in one pass over its instructions.
@@ -20,18 +25,10 @@ final class ConstantFlow {
             + "3222233331010111132555666432323232323232323232444433333332323245453344"
             + "55343444133113333332222222245433323234444444444544434433443345";
 
-    /** By opcode: the length of the instruction, where it is fixed. */
-    private static final String LENGTH = "1111111111111111232332222211111111111111111111111111112222211111111111"
-            + "1111111111111111111111111111111111111111111111111111111111111131111111"
-            + "11111111111113333333333333333200111111333333355323113311043355";
-
-    private final ClassOutline outline;
-    private final ByteBuffer code;
     private final Program program;
     private final Map<Integer, Set<Value>> locals = new HashMap<>();
     private final Map<Integer, List<Set<Value>>> jumps = new HashMap<>();
     private List<Set<Value>> stack = new ArrayList<>();
-    private boolean reachable = true;
 
     /** What a slot can hold. */
     sealed interface Value {}
@@ -45,84 +42,59 @@ final class ConstantFlow {
     /** The argument in a slot of the method's own frame. */
     record Parameter(int slot) implements Value {}
 
-    /** A field or a method. */
-    record Member(String owner, String name, String descriptor) {}
-
     /** The code around the method. */
     interface Program {
-        Set<Value> read(Member field);
+        Set<Value> read(Use field);
 
-        void write(Member field, Set<Value> values);
+        void write(Use field, Set<Value> values);
 
         /** Takes a call; the arguments are by slot, and begin with the receiver if there is one. */
-        void call(Member method, List<Set<Value>> arguments);
+        void call(Use method, List<Set<Value>> arguments);
     }
 
-    ConstantFlow(ClassOutline outline, byte[] instructions, Program program) {
-        this.outline = outline;
-        this.code = ByteBuffer.wrap(instructions);
+    ConstantFlow(Program program) {
         this.program = program;
     }
 
-    void run() {
-        int at = 0;
-        while (at < code.limit()) {
+    void run(MethodBody body) {
+        boolean reachable = true;
+        for (int at = 0; at < body.instructions().size(); at++) {
             List<Set<Value>> jumped = jumps.remove(at);
             if (!reachable) {
                 stack = jumped == null ? new ArrayList<>() : jumped;
             } else if (jumped != null) {
                 stack = merge(stack, jumped);
             }
-            reachable = true;
-            at += step(at, Byte.toUnsignedInt(code.get(at)));
+            Instruction instruction = body.instructions().get(at);
+            step(instruction);
+            reachable = instruction.successors().contains(at + 1);
+            for (int target : instruction.successors()) {
+                if (target > at + 1) {
+                    jumps.merge(target, new ArrayList<>(stack), ConstantFlow::merge);
+                }
+            }
         }
     }
 
-    /** Interprets an instruction, and returns its length. */
-    private int step(int at, int opcode) {
+    private void step(Instruction instruction) {
+        int opcode = instruction.opcode();
+        int operand = instruction.operand();
         switch (opcode) {
-            case 18 -> stack.add(constant(Byte.toUnsignedInt(code.get(at + 1)))); // ldc
-            case 19 -> stack.add(constant(code.getChar(at + 1))); // ldc_w
-            case 25 -> load(Byte.toUnsignedInt(code.get(at + 1))); // aload
-            case 42, 43, 44, 45 -> load(opcode - 42);
-            case 58 -> store(Byte.toUnsignedInt(code.get(at + 1))); // astore
-            case 75, 76, 77, 78 -> store(opcode - 75);
+            case 18, 19 -> stack.add(constant(instruction.constant())); // ldc
+            case 25 -> stack.add(locals.getOrDefault(operand, Set.of(new Parameter(operand)))); // aload
+            case 58 -> store(operand); // astore
             case 89 -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast()); // dup
-            case 170, 171 -> {
-                return branch(at, opcode == 170);
-            }
-            case 178, 179, 180, 181 -> access(opcode, member(at));
-            case 182, 183, 184, 185, 186 -> invoke(opcode, member(at));
-            case 196 -> { // wide
-                int widened = Byte.toUnsignedInt(code.get(at + 1));
-                grow(GROWTH.charAt(widened) - '4');
-                return widened == 132 ? 6 : 4;
-            }
-            case 197 -> grow(1 - Byte.toUnsignedInt(code.get(at + 3))); // multianewarray
+            case 178, 179, 180, 181 -> access(opcode, Objects.requireNonNull(instruction.use()));
+            case 182, 183, 184, 185, 186 -> invoke(opcode, Objects.requireNonNull(instruction.use()));
+            case 197 -> grow(1 - operand); // multianewarray
             default -> grow(GROWTH.charAt(opcode) - '4');
         }
-        if ((opcode >= 153 && opcode <= 167) || opcode == 198 || opcode == 199) {
-            jump(at + code.getShort(at + 1));
-        }
-        // goto, the returns and athrow
-        reachable = opcode != 167 && (opcode < 172 || opcode > 177) && opcode != 191;
-        return LENGTH.charAt(opcode) - '0';
     }
 
-    private Set<Value> constant(int index) {
-        return switch (outline.tag(index)) {
-            case 7 -> Set.of(new ClassName(outline.constant(index)));
-            case 8 -> Set.of(new Text(outline.constant(index)));
-            default -> Set.of();
-        };
-    }
-
-    private Member member(int at) {
-        return outline.member(code.getChar(at + 1));
-    }
-
-    private void load(int slot) {
-        stack.add(locals.getOrDefault(slot, Set.of(new Parameter(slot))));
+    private static Set<Value> constant(MethodBody.@Nullable Constant constant) {
+        return constant == null
+                ? Set.of()
+                : Set.of(constant.isClass() ? new ClassName(constant.text()) : new Text(constant.text()));
     }
 
     /** Earlier values stay, because the pass does not know whether this store is on every path. */
@@ -130,25 +102,8 @@ final class ConstantFlow {
         locals.merge(slot, pop(1).getFirst(), ConstantFlow::union);
     }
 
-    private int branch(int at, boolean table) {
-        int start = (at + 4) & ~3;
-        int cases = table ? code.getInt(start + 8) - code.getInt(start + 4) + 1 : code.getInt(start + 4);
-        int stride = table ? 4 : 8;
-        grow(-1);
-        jump(at + code.getInt(start));
-        for (int i = 0; i < cases; i++) {
-            jump(at + code.getInt(start + 12 + i * stride));
-        }
-        reachable = false;
-        return start + (table ? 12 : 8) + cases * stride - at;
-    }
-
-    private void jump(int target) {
-        jumps.merge(target, new ArrayList<>(stack), ConstantFlow::merge);
-    }
-
-    private void access(int opcode, Member field) {
-        int size = slots(field.descriptor());
+    private void access(int opcode, Use field) {
+        int size = Descriptor.slots(field.descriptor());
         int receiver = opcode >= 180 ? 1 : 0;
         if (opcode % 2 == 1) {
             program.write(field, pop(size + receiver).getLast());
@@ -156,24 +111,23 @@ final class ConstantFlow {
         }
         grow(-receiver);
         grow(size - 1);
-        if (receiver == 0 && field.name().equals("TYPE") && field.owner().startsWith("java.lang.")) {
+        if (receiver == 0 && field.name().equals("TYPE") && field.owner().startsWith("java/lang/")) {
             // The compiler writes this for a literal such as int.class.
             stack.add(Set.of(new ClassName(field.owner())));
-        } else if (receiver == 0
-                && field.descriptor().equals("L" + field.owner().replace('.', '/') + ";")) {
+        } else if (receiver == 0 && field.descriptor().equals("L" + field.owner() + ";")) {
             stack.add(Set.of(new EnumConstant(field.name())));
         } else {
             stack.add(program.read(field));
         }
     }
 
-    private void invoke(int opcode, Member method) {
-        String descriptor = method.descriptor();
-        int end = descriptor.indexOf(')');
+    private void invoke(int opcode, Use method) {
+        Descriptor descriptor = Descriptor.of(method.descriptor());
         int receiver = opcode == 184 || opcode == 186 ? 0 : 1;
-        List<Set<Value>> arguments = pop(slots(descriptor.substring(1, end)) + receiver);
+        List<Set<Value>> arguments =
+                pop(descriptor.parameters().stream().mapToInt(Descriptor::slots).sum() + receiver);
         program.call(method, arguments);
-        if (receiver == 1 && method.name().equals("name") && descriptor.equals("()Ljava/lang/String;")) {
+        if (receiver == 1 && method.method().equals("name()Ljava/lang/String;")) {
             Set<Value> names = new HashSet<>();
             for (Value value : arguments.getFirst()) {
                 if (value instanceof EnumConstant constant) {
@@ -182,17 +136,8 @@ final class ConstantFlow {
             }
             stack.add(names);
         } else {
-            grow(slots(descriptor.substring(end + 1)));
+            grow(Descriptor.slots(descriptor.result()));
         }
-    }
-
-    /** Returns the slots that a sequence of type descriptors takes. */
-    private static int slots(String types) {
-        return types.replaceAll("L[^;]*;", "I")
-                .replaceAll("\\[+.", "I")
-                .replaceAll("[JD]", "II")
-                .replace("V", "")
-                .length();
     }
 
     private void grow(int slots) {

@@ -1,12 +1,15 @@
 package io.muster.service.workflow.internal.bytecode;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.ClassFile.Use;
+import io.muster.bytecode.Classes;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.internal.bytecode.ConstantFlow.ClassName;
-import io.muster.service.workflow.internal.bytecode.ConstantFlow.Member;
 import io.muster.service.workflow.internal.bytecode.ConstantFlow.Parameter;
 import io.muster.service.workflow.internal.bytecode.ConstantFlow.Text;
 import io.muster.service.workflow.internal.bytecode.ConstantFlow.Value;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,8 +32,8 @@ public final class ReceiveCalls {
 
     private final Class<?> workflow;
     private final BiConsumer<String, Class<?>> found;
-    private final Map<Class<?>, ClassOutline> classes = new LinkedHashMap<>();
-    private final Map<Member, Set<Value>> fields = new HashMap<>();
+    private final Map<Class<?>, ClassFile> classes = new LinkedHashMap<>();
+    private final Map<String, Set<Value>> fields = new HashMap<>();
 
     /** What each method that depends on its parameters receives, by name and descriptor. */
     private final Map<String, Set<Receive>> forwarders = new HashMap<>();
@@ -59,27 +62,36 @@ public final class ReceiveCalls {
         // A child workflow has signals of its own.
         if (classes.size() >= CLASSES_MAX
                 || classes.containsKey(type)
-                || CodeFingerprint.isOfJdk(type)
+                || Classes.isOfJdk(type)
                 || type == WorkflowContext.class
                 || (!own && WorkflowCode.class.isAssignableFrom(type))) {
             return;
         }
-        ClassOutline.read(type).ifPresent(outline -> {
-            boolean code = own || outline.references().contains(CONTEXT);
+        ClassFile.find(type).ifPresent(file -> {
+            Set<String> references = file.references();
+            boolean code = own || references.contains(CONTEXT);
             if (code || needed) {
-                classes.put(type, outline);
+                classes.put(type, file);
                 grown = true;
             }
             if (code) {
-                outline.references()
-                        .forEach(name -> CodeFingerprint.load(name, type).ifPresent(named -> add(named, false)));
+                references.forEach(name -> Classes.load(name, type).ifPresent(named -> add(named, false)));
             }
         });
     }
 
-    private void visit(Class<?> type, ClassOutline outline) {
-        outline.instructions()
-                .forEach((method, code) -> new ConstantFlow(outline, code, new Caller(type, method)).run());
+    private void visit(Class<?> type, ClassFile file) {
+        for (String method : file.methods()) {
+            try {
+                new ConstantFlow(new Caller(type, method)).run(file.body(method));
+            } catch (IOException unknownInstruction) {
+                // The method's signals become known when it runs.
+            }
+        }
+    }
+
+    private static String id(Use field) {
+        return field.owner() + "." + field.method();
     }
 
     /** One method that is being read. */
@@ -93,29 +105,29 @@ public final class ReceiveCalls {
         }
 
         @Override
-        public Set<Value> read(Member field) {
+        public Set<Value> read(Use field) {
             if (field.descriptor().matches("Ljava/lang/(String|Class);")) {
-                CodeFingerprint.load(field.owner(), type).ifPresent(owner -> add(owner, true));
+                Classes.load(field.owner(), type).ifPresent(owner -> add(owner, true));
             }
-            return Set.copyOf(fields.getOrDefault(field, Set.of()));
+            return Set.copyOf(fields.getOrDefault(id(field), Set.of()));
         }
 
         @Override
-        public void write(Member field, Set<Value> values) {
+        public void write(Use field, Set<Value> values) {
             for (Value value : values) {
                 if (!(value instanceof Parameter)) {
-                    grown |= fields.computeIfAbsent(field, first -> new HashSet<>())
+                    grown |= fields.computeIfAbsent(id(field), first -> new HashSet<>())
                             .add(value);
                 }
             }
         }
 
         @Override
-        public void call(Member method, List<Set<Value>> arguments) {
-            List<Receive> receives =
-                    method.owner().equals(CONTEXT) && method.name().matches("receive(Request)?")
-                            ? List.of(new Receive(new Parameter(1), new Parameter(2)))
-                            : new ArrayList<>(forwarders.getOrDefault(method.name() + method.descriptor(), Set.of()));
+        public void call(Use method, List<Set<Value>> arguments) {
+            List<Receive> receives = method.owner().replace('/', '.').equals(CONTEXT)
+                            && method.name().matches("receive(Request)?")
+                    ? List.of(new Receive(new Parameter(1), new Parameter(2)))
+                    : new ArrayList<>(forwarders.getOrDefault(method.method(), Set.of()));
             for (Receive receive : receives) {
                 for (Value name : bind(receive.name(), arguments)) {
                     bind(receive.type(), arguments).forEach(valueType -> receives(name, valueType));
@@ -132,7 +144,7 @@ public final class ReceiveCalls {
 
         private void receives(Value name, Value valueType) {
             if (name instanceof Text text && valueType instanceof ClassName named) {
-                CodeFingerprint.load(named.name(), type).ifPresent(loaded -> found.accept(text.text(), loaded));
+                Classes.load(named.name(), type).ifPresent(loaded -> found.accept(text.text(), loaded));
             } else if (name instanceof Parameter || valueType instanceof Parameter) {
                 grown |= forwarders
                         .computeIfAbsent(signature, first -> new HashSet<>())

@@ -1,5 +1,5 @@
 /**
- * Reads class files to learn what workflow code can reach, receives and catches.
+ * Reads class files to learn what workflow code receives and catches.
  *
  * <p>This package is internal: it may change in any release.
  */

@@ -2,8 +2,10 @@ package io.muster.service.workflow.internal.bytecode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.bytecode.ClassFile;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
@@ -102,25 +104,27 @@ class ReceiveCallsTest {
     }
 
     @Test
-    void theInstructionsOfLargeClassesAreDecodedToTheirEnd() {
+    void theInstructionsOfLargeClassesAreDecodedToTheirEnd() throws IOException {
         for (Class<?> type : List.of(BigDecimal.class, Pattern.class, ConcurrentHashMap.class, Math.class)) {
             Set<String> called = new TreeSet<>();
-            ClassOutline outline = ClassOutline.read(type).orElseThrow();
+            ClassFile file = ClassFile.of(type);
             ConstantFlow.Program program = new ConstantFlow.Program() {
                 @Override
-                public Set<ConstantFlow.Value> read(ConstantFlow.Member field) {
+                public Set<ConstantFlow.Value> read(ClassFile.Use field) {
                     return Set.of();
                 }
 
                 @Override
-                public void write(ConstantFlow.Member field, Set<ConstantFlow.Value> values) {}
+                public void write(ClassFile.Use field, Set<ConstantFlow.Value> values) {}
 
                 @Override
-                public void call(ConstantFlow.Member method, List<Set<ConstantFlow.Value>> arguments) {
+                public void call(ClassFile.Use method, List<Set<ConstantFlow.Value>> arguments) {
                     called.add(method.name());
                 }
             };
-            outline.instructions().values().forEach(code -> new ConstantFlow(outline, code, program).run());
+            for (String method : file.methods()) {
+                new ConstantFlow(program).run(file.body(method));
+            }
             assertEquals(true, called.contains("<init>"), type::getName);
         }
     }

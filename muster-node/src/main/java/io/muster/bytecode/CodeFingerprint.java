@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.bytecode;
+package io.muster.bytecode;
 
 import java.lang.ref.SoftReference;
 import java.lang.reflect.Field;
@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -86,7 +85,7 @@ public final class CodeFingerprint {
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
     public static List<Class<?>> collaborators(Object code) {
         List<Class<?>> found = new ArrayList<>(List.of(code.getClass()));
-        for (Class<?> type = code.getClass(); type != null && !isOfJdk(type); type = type.getSuperclass()) {
+        for (Class<?> type = code.getClass(); type != null && !Classes.isOfJdk(type); type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 try {
                     Object value = field.trySetAccessible() ? field.get(code) : null;
@@ -122,15 +121,14 @@ public final class CodeFingerprint {
     }
 
     private static Optional<Summary> summarize(Class<?> type) {
-        return ClassOutline.read(type)
-                .map(outline -> new Summary(outline.checksum(), List.copyOf(outline.references())));
+        return ClassFile.find(type).map(file -> new Summary(file.checksum(), List.copyOf(file.references())));
     }
 
     private void visit(Class<?> type) {
         hash = hash * 1_000_003 + type.getName().hashCode();
-        summaryOf(type).ifPresent(outline -> {
-            hash = hash * 1_000_003 + outline.checksum();
-            outline.references().stream().filter(name -> !seen.contains(name)).forEach(name -> load(name, type)
+        summaryOf(type).ifPresent(file -> {
+            hash = hash * 1_000_003 + file.checksum();
+            file.references().stream().filter(name -> !seen.contains(name)).forEach(name -> Classes.load(name, type)
                     .ifPresent(this::add));
         });
     }
@@ -139,7 +137,7 @@ public final class CodeFingerprint {
         if (!seen.add(type.getName()) || (isOfMuster(type) && !isOwn(type))) {
             return;
         }
-        if (!isOfJdk(type)) {
+        if (!Classes.isOfJdk(type)) {
             (isOwn(type) ? own : libraries).add(type);
         }
         if (type != Object.class && !isMarker(type)) {
@@ -151,35 +149,15 @@ public final class CodeFingerprint {
     }
 
     private boolean isOwn(Class<?> type) {
-        return roots.stream().anyMatch(root -> sameSource(type, root));
+        return roots.stream().anyMatch(root -> Classes.sameSource(type, root));
     }
 
     private static boolean isMarker(Class<?> type) {
-        return isOfJdk(type) && type.getMethods().length == 0;
-    }
-
-    private static boolean sameSource(Class<?> one, Class<?> other) {
-        return Objects.equals(
-                one.getProtectionDomain().getCodeSource(),
-                other.getProtectionDomain().getCodeSource());
+        return Classes.isOfJdk(type) && type.getMethods().length == 0;
     }
 
     /** An upgrade of Muster changes no argument. The walk leaves its classes out, unless they are shaded in. */
     private static boolean isOfMuster(Class<?> type) {
         return type.getName().matches("io\\.muster\\.(cdi\\.|service\\.(\\w+\\.)?)?[A-Z][\\w$]*");
-    }
-
-    static boolean isOfJdk(Class<?> type) {
-        ClassLoader loader = type.getClassLoader();
-        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
-    }
-
-    /** Returns the class that another class would get for a name, without initializing it. */
-    public static Optional<Class<?>> load(String name, Class<?> user) {
-        try {
-            return Optional.of(Class.forName(name, false, user.getClassLoader()));
-        } catch (ClassNotFoundException | LinkageError absent) {
-            return Optional.empty();
-        }
     }
 }

@@ -1,7 +1,6 @@
-package io.muster.codec;
+package io.muster.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;
@@ -51,9 +50,9 @@ public final class ReleaseFingerprint {
         CRC32C sum = new CRC32C();
         for (int count = 0; count < CLASSES_MAX && !pending.isEmpty(); count++) {
             Class<?> type = pending.pollFirstEntry().getValue();
-            try (InputStream file =
-                    type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-                sum.update(file == null ? fields(type) : file.readAllBytes());
+            try {
+                byte[] file = Classes.bytes(type);
+                sum.update(file == null ? fields(type) : file);
                 follow(type);
             } catch (IOException | LinkageError | TypeNotPresentException e) {
                 // A signature may name an optional library that is absent, which is the same on every node.
@@ -97,7 +96,8 @@ public final class ReleaseFingerprint {
         switch (type) {
             case Class<?> array when array.isArray() -> add(array.getComponentType());
             case Class<?> plain -> {
-                if (isOfApplication(plain) && seen.add(plain)) {
+                // JDK classes are not hashed, because nodes may run different JDKs.
+                if (!Classes.isOfJdk(plain) && seen.add(plain)) {
                     pending.put(plain.getName(), plain);
                 }
             }
@@ -111,13 +111,5 @@ public final class ReleaseFingerprint {
                 // The arguments of a type variable are reached where the type is used.
             }
         }
-    }
-
-    /**
-     * Returns whether a class is not part of the JDK. JDK classes are not hashed, because nodes may run different JDKs.
-     */
-    private static boolean isOfApplication(Class<?> type) {
-        ClassLoader loader = type.getClassLoader();
-        return loader != null && !loader.equals(ClassLoader.getPlatformClassLoader());
     }
 }

@@ -1,7 +1,10 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
+import io.muster.bytecode.MethodBody;
+import io.muster.cdi.extension.model.Members;
 import java.io.IOException;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -13,21 +16,23 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the methods that one workflow or read can reach. It does not enter JDK or Jakarta code.
+ * Visits the methods that one method of a bean can reach, also behind interfaces. It does not enter JDK or Jakarta
+ * code.
  *
- * <p>A virtual call goes to each known receiver of its type. The receivers are the workflow, the beans in the fields
+ * <p>A virtual call goes to each known receiver of its type. The receivers are that bean, the beans in the fields
  * that visited code reads, and the classes that visited code instantiates. An implementation that is injected
  * elsewhere is therefore not visited.
+ *
+ * <p>{@link CodeWalk} reaches less. Its checks keep it, because this walk would refuse beans that deploy today.
  */
-final class WorkflowWalk {
-    static final int GETSTATIC = 178;
-    static final int GETFIELD = 180;
+final class ReceiverWalk {
     private static final int METHODS_MAX = 5_000;
 
     private final CodeWalk files = new CodeWalk();
@@ -63,17 +68,17 @@ final class WorkflowWalk {
     }
 
     /** @param injected returns the classes of the beans that a field of a bean can hold */
-    WorkflowWalk(BiFunction<Class<?>, Field, List<Class<?>>> injected, Inspector inspector, Guide guide) {
+    ReceiverWalk(BiFunction<Class<?>, Field, List<Class<?>>> injected, Inspector inspector, Guide guide) {
         this.injected = injected;
         this.inspector = inspector;
         this.guide = guide;
     }
 
     /** Visits what a method of a bean reaches. Returns false if the walk was cut, or a class could not be read. */
-    boolean from(Class<?> workflow, Method run) {
+    boolean from(Class<?> bean, Method start) {
         boolean complete = true;
-        addBean(workflow);
-        enter(run);
+        addBean(bean);
+        enter(start);
         while (!open.isEmpty() && seen.size() <= METHODS_MAX) {
             try {
                 visit(open.remove());
@@ -96,18 +101,16 @@ final class WorkflowWalk {
 
     private void visit(Executable method) throws IOException {
         Class<?> type = method.getDeclaringClass();
-        String signature = signature(method);
-        ClassFile file = files.file(type);
-        MethodBody body = file.body(signature);
-        List<Field> read = fieldsRead(type, body, GETFIELD);
+        MethodBody body = files.file(type).body(Classes.signature(method));
+        List<Field> read = fieldsRead(type, body, ClassFile.GETFIELD);
         for (Field field : read) {
             if (fields.add(field)) {
                 List.copyOf(beans).forEach(bean -> inject(bean, field));
             }
         }
         List<Call> calls = new ArrayList<>();
-        for (ClassFile.Use use : file.uses(signature)) {
-            Class<?> owner = load(use.owner(), type);
+        for (ClassFile.Use use : body.uses()) {
+            Class<?> owner = Classes.load(use.owner(), type).orElse(null);
             boolean constructorReference =
                     use.opcode() == ClassFile.INVOKEDYNAMIC && use.name().equals("<init>");
             if (owner != null && (use.opcode() == ClassFile.NEW || constructorReference)) {
@@ -136,18 +139,17 @@ final class WorkflowWalk {
         }
     }
 
-    /** Returns the fields that a method reads with {@link #GETFIELD} or {@link #GETSTATIC}. */
+    /** Returns the fields that a method reads with {@link ClassFile#GETFIELD} or {@link ClassFile#GETSTATIC}. */
     static List<Field> fieldsRead(Class<?> type, MethodBody body, int opcode) {
         List<Field> read = new ArrayList<>();
         for (MethodBody.Instruction instruction : body.instructions()) {
             ClassFile.Use use = instruction.use();
             if (instruction.opcode() == opcode && use != null) {
-                Class<?> owner = load(use.owner(), type);
+                Class<?> owner = Classes.load(use.owner(), type).orElse(null);
                 // Only getFields has the constants that a class inherits from interfaces.
                 Stream.concat(
-                                superclasses(owner).map(Class::getDeclaredFields),
-                                Stream.ofNullable(owner).map(Class::getFields))
-                        .flatMap(Stream::of)
+                                Members.fields(owner),
+                                Stream.ofNullable(owner).map(Class::getFields).flatMap(Stream::of))
                         .filter(field -> field.getName().equals(use.name()))
                         .findFirst()
                         .ifPresent(read::add);
@@ -213,39 +215,20 @@ final class WorkflowWalk {
         }
     }
 
-    private static String signature(Executable code) {
-        return code instanceof Method method
-                ? method.getName() + CodeWalk.descriptor(method)
-                : "<init>"
-                        + MethodType.methodType(void.class, code.getParameterTypes())
-                                .descriptorString();
-    }
-
     private static @Nullable Executable find(Class<?> receiver, ClassFile.Use call) {
         try {
             Stream<Executable> candidates = call.name().equals("<init>")
                     ? Stream.of(receiver.getDeclaredConstructors())
                     : Stream.<Executable>concat(
-                                    superclasses(receiver).flatMap(at -> Stream.of(at.getDeclaredMethods())),
+                                    Stream.<Class<?>>iterate(receiver, Objects::nonNull, Class::getSuperclass)
+                                            .flatMap(at -> Stream.of(at.getDeclaredMethods())),
                                     Stream.of(receiver.getMethods()))
                             .filter(method -> method.getName().equals(call.name()));
             return candidates
-                    .filter(code -> signature(code).equals(call.method()))
+                    .filter(code -> Classes.signature(code).equals(call.method()))
                     .findFirst()
                     .orElse(null);
         } catch (LinkageError optionalDependency) {
-            return null;
-        }
-    }
-
-    static Stream<Class<?>> superclasses(@Nullable Class<?> type) {
-        return type == null ? Stream.empty() : Stream.concat(Stream.of(type), superclasses(type.getSuperclass()));
-    }
-
-    private static @Nullable Class<?> load(String internalName, Class<?> from) {
-        try {
-            return Class.forName(internalName.replace('/', '.'), false, from.getClassLoader());
-        } catch (ClassNotFoundException | LinkageError optionalDependency) {
             return null;
         }
     }

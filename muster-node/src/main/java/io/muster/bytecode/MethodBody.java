@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.validation;
+package io.muster.bytecode;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,13 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The decoded instructions of one method and their control flow. Positions are indexes into the instruction list. */
-final class MethodBody {
+public final class MethodBody {
     private static final int ATHROW = 191;
 
     private final int locals;
     private final List<Instruction> instructions;
     private final List<Handler> handlers;
-    private @Nullable List<BitSet> postDominators;
+    private final List<ClassFile.Use> uses;
+    private volatile @Nullable List<BitSet> postDominators;
 
     /**
      * One instruction.
@@ -23,55 +24,66 @@ final class MethodBody {
      * @param operand the local variable, or the dimensions of a new array
      * @param use the field, method, class or call site that it refers to
      * @param lambda the method that implements the lambda it creates; the opcode is {@code new} for a constructor
+     * @param constant the string or class that it loads
      * @param successors the instructions that can follow if it throws nothing
      */
-    record Instruction(
+    public record Instruction(
             int opcode,
             int operand,
             ClassFile.@Nullable Use use,
             ClassFile.@Nullable Use lambda,
+            @Nullable Constant constant,
             List<Integer> successors) {}
+
+    /** A string constant, or the internal name of a class literal. */
+    public record Constant(boolean isClass, String text) {}
 
     /**
      * An exception handler for the instructions from {@code start} to before {@code end}.
      *
      * @param caught the internal name of the caught class; empty for a {@code finally} block, which throws again
      */
-    record Handler(int start, int end, int target, String caught) {
-        boolean catches() {
+    public record Handler(int start, int end, int target, String caught) {
+        public boolean catches() {
             return !caught.isEmpty();
         }
 
-        boolean covers(int index) {
+        public boolean covers(int index) {
             return start <= index && index < end;
         }
     }
 
-    MethodBody(int locals, List<Instruction> instructions, List<Handler> handlers) {
+    MethodBody(int locals, List<Instruction> instructions, List<Handler> handlers, List<ClassFile.Use> uses) {
         this.locals = locals;
         this.instructions = instructions;
         this.handlers = handlers;
+        this.uses = uses;
     }
 
-    int locals() {
+    public int locals() {
         return locals;
     }
 
-    List<Instruction> instructions() {
+    public List<Instruction> instructions() {
         return instructions;
     }
 
-    List<Handler> handlers() {
+    public List<Handler> handlers() {
         return handlers;
     }
 
+    /** Returns the fields that the code stores to, and what it instantiates, calls or makes a lambda of, in order. */
+    public List<ClassFile.Use> uses() {
+        return uses;
+    }
+
     /** Returns whether an instruction is inside a {@code try} block that has a {@code catch}. */
-    boolean mayCatch(int index) {
+    public boolean mayCatch(int index) {
         return handlers.stream().anyMatch(handler -> handler.catches() && handler.covers(index));
     }
 
     /** Returns the instructions between a branch and the point where its paths meet again. */
-    BitSet controlledBy(int branch) {
+    public BitSet controlledBy(int branch) {
         BitSet always = postDominators().get(branch);
         BitSet region = new BitSet();
         Deque<Integer> open = new ArrayDeque<>(instructions.get(branch).successors());

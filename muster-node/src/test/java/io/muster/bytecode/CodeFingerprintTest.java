@@ -1,4 +1,4 @@
-package io.muster.service.workflow.internal.bytecode;
+package io.muster.bytecode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

@@ -1,7 +1,6 @@
-package io.muster.service.internal.builds;
+package io.muster.bytecode;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -19,7 +18,7 @@ import java.util.zip.ZipFile;
 /**
  * Identifies the build of a class by the class files of its jar or directory. Names of files and dates do not count.
  */
-final class CodeSources {
+public final class CodeSources {
 
     /** By identity of the loader's domain, because a development mode loads changed classes from the same place. */
     private static final Map<Object, Long> KNOWN = Collections.synchronizedMap(new WeakHashMap<>());
@@ -27,7 +26,7 @@ final class CodeSources {
     private CodeSources() {}
 
     /** Returns the hash of the code that came with a class, or 0 for a class of the JDK. */
-    static long hash(Class<?> type) {
+    public static long hash(Class<?> type) {
         if (type.getClassLoader() == null) {
             return 0;
         }
@@ -72,8 +71,9 @@ final class CodeSources {
     }
 
     private static long ofClassFile(Class<?> type) {
-        try (InputStream in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            return in == null ? 1 : of(in.readAllBytes()) | 1;
+        try {
+            byte[] file = Classes.bytes(type);
+            return file == null ? 1 : of(file) | 1;
         } catch (IOException unreadable) {
             return 1;
         }

@@ -1,0 +1,54 @@
+package io.muster.cdi.extension.model;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the declared and the inherited members of a class. */
+public final class Members {
+    private Members() {}
+
+    /** Returns a class and then its superclasses, without {@code Object}. */
+    public static Stream<Class<?>> hierarchy(@Nullable Class<?> type) {
+        return Stream.<Class<?>>iterate(type, at -> at != null && at != Object.class, Class::getSuperclass);
+    }
+
+    /** Returns the fields of a class and then those of its superclasses. */
+    public static Stream<Field> fields(@Nullable Class<?> type) {
+        return hierarchy(type).flatMap(at -> Stream.of(at.getDeclaredFields()));
+    }
+
+    /** Returns the field that a name means in a class. The constants of interfaces are not searched. */
+    public static Optional<Field> field(@Nullable Class<?> type, String name) {
+        return fields(type).filter(field -> field.getName().equals(name)).findFirst();
+    }
+
+    /** Returns the methods of a class and its superclasses, without those that are overridden, in a stable order. */
+    public static List<Method> methods(Class<?> type) {
+        Map<String, Method> methods = new TreeMap<>();
+        for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
+            for (Method method : declared(owner::getDeclaredMethods)) {
+                if (!method.isSynthetic()) {
+                    methods.putIfAbsent(method.getName() + Arrays.toString(method.getParameterTypes()), method);
+                }
+            }
+        }
+        return List.copyOf(methods.values());
+    }
+
+    /** A library's bean may name classes that are absent; it then uses no service. */
+    public static <T> List<T> declared(Supplier<T[]> members) {
+        try {
+            return List.of(members.get());
+        } catch (LinkageError e) {
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.muster.bytecode;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Relates loaded classes to their class files, and to the names in those files. */
+public final class Classes {
+    private Classes() {}
+
+    /** Returns the class file of a class, or null if its loader has none, as for a generated class. */
+    static byte @Nullable [] bytes(Class<?> type) throws IOException {
+        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+            return file == null ? null : file.readAllBytes();
+        }
+    }
+
+    /**
+     * Returns the class that another class would get for a name, without initializing it. It is empty for an absent
+     * optional dependency.
+     *
+     * @param name a binary or an internal name
+     */
+    public static Optional<Class<?>> load(String name, Class<?> user) {
+        try {
+            return Optional.of(Class.forName(name.replace('/', '.'), false, user.getClassLoader()));
+        } catch (ClassNotFoundException | LinkageError absent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the name and the descriptor of a method or constructor, as a class file has them. */
+    public static String signature(Executable code) {
+        Class<?> result = code instanceof Method method ? method.getReturnType() : void.class;
+        return (code instanceof Method ? code.getName() : "<init>")
+                + Stream.of(code.getParameterTypes())
+                        .map(Class::descriptorString)
+                        .collect(Collectors.joining("", "(", ")"))
+                + result.descriptorString();
+    }
+
+    /** Returns whether a class is part of the JDK. */
+    public static boolean isOfJdk(Class<?> type) {
+        ClassLoader loader = type.getClassLoader();
+        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Returns whether two classes come from the same jar or directory. */
+    public static boolean sameSource(Class<?> one, Class<?> other) {
+        return Objects.equals(
+                one.getProtectionDomain().getCodeSource(),
+                other.getProtectionDomain().getCodeSource());
+    }
+}
