@@ -269,8 +269,21 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.(spi|read|codec|bytecode|release|inspect|status)" regex="true" exact-match="true"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
+    <!-- The bean code reaches the services and their bindings only through the interface Addon. -->
+    <disallow pkg="io.muster.cdi.service"/>
     <allow pkg="io.muster.cdi"/>
-    <allow pkg="io.muster.service"/>
+    <!-- These released annotations have members whose types are released enums of the services. -->
+    <file name="(Activity|Job)" regex="true">
+      <allow class="io.muster.service.workflow.Backoff"/>
+    </file>
+    <file name="ClusterScheduled">
+      <allow class="io.muster.service.schedule.Misfire"/>
+      <allow class="io.muster.service.schedule.NextRun"/>
+    </file>
+    <subpackage name="service">
+      <allow pkg="io.muster.service"/>
+      <allow pkg="io.muster.cdi.service"/>
+    </subpackage>
     <subpackage name="extension">
       <!-- Layers: each package may use only packages above it in this list. -->
       <subpackage name="model">
@@ -299,6 +312,11 @@
     </subpackage>
     <subpackage name="rest">
       <allow pkg="jakarta.ws.rs"/>
+      <!-- The binding of the management API. Applications list this released class by name, so it cannot move. -->
+      <file name="ManagementResource">
+        <allow class="io.muster.cdi.service.ServiceRuntime"/>
+        <allow pkg="io.muster.service.management"/>
+      </file>
     </subpackage>
   </subpackage>
 

@@ -58,6 +58,19 @@ class ArchitectureTest {
                     "are ours, but neither API nor port",
                     type -> within(type, "io.muster") && !isApi(type) && !isPortOfStorage(type)));
 
+    /** The released classes that are exempt are explained in {@code import-control.xml}. */
+    @ArchTest
+    static final ArchRule theBeanCodeKnowsNoService = noClasses()
+            .that()
+            .resideInAPackage("io.muster.cdi..")
+            .and()
+            .resideOutsideOfPackage("io.muster.cdi.service..")
+            .and()
+            .haveNameNotMatching("io\\.muster\\.cdi\\.(Activity|Job|ClusterScheduled|rest\\.ManagementResource)")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.muster.service..", "io.muster.cdi.service..");
+
     @ArchTest
     static final ArchRule containerApisAreSeenInCdiOnly = noClasses()
             .that()

@@ -4,6 +4,7 @@ import io.muster.MusterNode;
 import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
@@ -12,8 +13,6 @@ import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
-import io.muster.cdi.service.Adopted;
-import io.muster.cdi.service.ServiceDeployment;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
@@ -22,6 +21,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
+import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
@@ -41,6 +41,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +65,10 @@ public class MusterExtension implements Extension {
     private final List<AnnotatedType<?>> replicated = new ArrayList<>();
     private final List<AnnotatedType<?>> bystanders = new ArrayList<>();
     private final List<AnnotatedType<?>> interceptors = new ArrayList<>();
-    private final ServiceDiscovery services = new ServiceDiscovery();
+    private final Addon addon = Addon.create();
+    // Containers may fire the events of different classes on different threads.
+    private final Set<Class<?>> enabled = ConcurrentHashMap.newKeySet();
+    private final Set<Class<?>> injected = ConcurrentHashMap.newKeySet();
     private final UndiscoveredClasses undiscovered = new UndiscoveredClasses();
     private volatile @Nullable MusterLifecycle lifecycle;
     private volatile @Nullable BeanManager archive;
@@ -74,15 +80,15 @@ public class MusterExtension implements Extension {
         event.addInterceptorBinding(Routed.class);
         event.addInterceptorBinding(RoutedDirectly.class);
 
-        event.addInterceptorBinding(Adopted.class);
-        beans().forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
+        event.addInterceptorBinding(addon.interceptorBinding().annotationType());
+        beans(addon).forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
     }
 
     /** Returns Muster's own beans and interceptors, which either front end adds. */
-    public static List<Class<?>> beans() {
+    public static List<Class<?>> beans(Addon addon) {
         List<Class<?>> beans = new ArrayList<>(List.of(
                 CallerInterceptor.class, RouterInterceptor.class, DirectInterceptor.class, NodeProducers.class));
-        beans.addAll(ServiceDeployment.beans());
+        beans.addAll(addon.beans());
         beans.addAll(OptionalBeans.present());
         return beans;
     }
@@ -102,7 +108,12 @@ public class MusterExtension implements Extension {
     }
 
     <T> void prepare(@Observes ProcessAnnotatedType<T> event) {
-        services.adopt(event);
+        Predicate<AnnotatedMethod<? super T>> intercepted = method -> addon.intercepts(method.getJavaMember());
+        if (event.getAnnotatedType().getMethods().stream().anyMatch(intercepted)) {
+            event.configureAnnotatedType()
+                    .filterMethods(intercepted)
+                    .forEach(method -> method.add(addon.interceptorBinding()));
+        }
         // A jar that was merged with Muster's may not exclude the other front end.
         if (event.getAnnotatedType().getJavaClass().getName().startsWith("io.muster.cdi.extension.lite.")) {
             event.veto();
@@ -110,11 +121,11 @@ public class MusterExtension implements Extension {
     }
 
     void collectBean(@Observes ProcessManagedBean<?> event) {
-        services.bean(event.getBean().getBeanClass());
+        enabled.add(event.getBean().getBeanClass());
     }
 
     void collectInjectionTarget(@Observes ProcessInjectionTarget<?> event) {
-        services.injectionTarget(event.getAnnotatedType().getJavaClass());
+        injected.add(event.getAnnotatedType().getJavaClass());
     }
 
     void collectInjectionPoint(@Observes ProcessInjectionPoint<?, ?> event) {
@@ -166,7 +177,7 @@ public class MusterExtension implements Extension {
         undiscovered.check(replicated, problems);
         Optional<Deployment> deployment =
                 new DeploymentReader(container, ConfigProvider.getConfig(), problems).read(replicated, bystanders);
-        Optional<ServiceDeployment> used = deployment.map(checked -> services.inspect(checked, container, problems));
+        Optional<Addon.Deployed> used = deployment.map(checked -> deployAddon(checked, container, problems));
         problems.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         problems.rejection().ifPresent(event::addDefinitionError);
         if (deployment.isPresent()) {
@@ -185,10 +196,17 @@ public class MusterExtension implements Extension {
                     .beanClass(NodeProducers.class)
                     .types(MusterLifecycle.class, Object.class)
                     .createWith(context -> made);
-            ServiceDiscovery.addNamedBeans(event, used.orElseThrow());
+            used.orElseThrow().namedBeans().forEach(bean -> SyntheticBeans.add(event, bean));
             OptionalBeans.addGroups(
                     event, furtherGroups(deployment.get().byGroup().keySet()), this::archive);
         }
+    }
+
+    private Addon.Deployed deployAddon(Deployment deployment, BeanManager container, Problems problems) {
+        deployment.beans().forEach(bean -> enabled.add(bean.javaClass()));
+        injected.addAll(enabled);
+        addon.checkCode(enabled, container, problems);
+        return addon.deploy(enabled, injected, deployment.config(), problems);
     }
 
     void validate(@Observes AfterDeploymentValidation event, BeanManager container) {

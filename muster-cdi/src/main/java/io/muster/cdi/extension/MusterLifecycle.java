@@ -4,6 +4,7 @@ import io.muster.ClusterEvent;
 import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
@@ -18,7 +19,6 @@ import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerSessions;
 import io.muster.cdi.extension.validation.LocalValueCheck;
 import io.muster.cdi.extension.validation.ReadAnalysis;
-import io.muster.cdi.service.ServiceDeployment;
 import io.muster.read.ClientSession;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.context.spi.Contextual;
@@ -51,7 +51,7 @@ public final class MusterLifecycle {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final Deployment deployment;
-    private final ServiceDeployment services;
+    private final Addon.Deployed services;
     private final InjectionTargets targets;
     private final CallerSessions sessions;
     private final PublishedEvents published = new PublishedEvents();
@@ -66,7 +66,7 @@ public final class MusterLifecycle {
 
     public MusterLifecycle(
             Deployment deployment,
-            ServiceDeployment services,
+            Addon.Deployed services,
             BeanManager container,
             InjectionTargets targets,
             Contextual<? extends Supplier<ClientSession>> requestSession) {
@@ -113,7 +113,7 @@ public final class MusterLifecycle {
         return meters;
     }
 
-    public ServiceDeployment services() {
+    public Addon.Deployed services() {
         return services;
     }
 

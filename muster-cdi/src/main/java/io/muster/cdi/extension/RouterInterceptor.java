@@ -4,7 +4,6 @@ import io.muster.NotReadyException;
 import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerContext;
 import io.muster.cdi.extension.routing.WriteInvocation;
-import io.muster.service.internal.WorkflowThread;
 import jakarta.annotation.Priority;
 import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;
@@ -35,7 +34,7 @@ class RouterInterceptor {
 
     static @Nullable Object route(MusterLifecycle lifecycle, InvocationContext call, CallerContext caller)
             throws Exception {
-        WorkflowThread.forbid("a replicated bean");
+        lifecycle.services().checkCaller();
         CallRouter router;
         try {
             router = lifecycle.running().router();

@@ -1,15 +1,17 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanAttributes;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.configurator.BeanConfigurator;
 
-/** Registers the facade of a replicated class as a synthetic bean. */
+/** Registers the facades of replicated classes, and the named beans of the services, as synthetic beans. */
 final class SyntheticBeans {
     private SyntheticBeans() {}
 
@@ -38,5 +40,14 @@ final class SyntheticBeans {
                 configurator.priority(priority.value());
             }
         }
+    }
+
+    static void add(AfterBeanDiscovery event, Addon.Named bean) {
+        event.addBean()
+                .id((bean.readOnly() ? "muster.read-only." : "muster.named.") + bean.name())
+                .types(bean.type(), Object.class)
+                .qualifiers(Addon.Named.qualifier(bean.name(), bean.readOnly()), Any.Literal.INSTANCE)
+                .scope(ApplicationScoped.class)
+                .createWith(context -> bean.instance().get());
     }
 }

@@ -4,13 +4,13 @@ import io.muster.ClusterStatus;
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
 import io.muster.status.Redaction;
+import io.muster.status.StatusReport;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The readiness check of one group. Used by {@link ReadinessCheck} for the main group and by {@link GroupChecks} for
@@ -32,19 +32,15 @@ record GroupReadiness(String name, Cluster cluster, Supplier<ClusterStatus> grou
         notes.forEach((key, note) -> note.ifPresent(text -> response.withData(key, Redaction.withoutPaths(text))));
         try {
             ClusterStatus status = group.get();
-            StatusData.add(response, status);
-            ReleaseData.add(response, cluster, status);
-            return answer(
+            StatusReport report = new StatusReport(status);
+            StatusData.add(response, report.healthData());
+            cluster.administration()
+                    .release(status.group())
+                    .ifPresent(release -> StatusData.add(response, report.releaseData(release)));
+            return StatusData.answer(
                     response, Optional.ofNullable(status.reason()).or(further).orElse(null));
         } catch (NotReadyException e) {
-            return answer(response.withData("phase", e.phase().name()), e.getMessage());
+            return StatusData.answer(response.withData("phase", e.phase().name()), e.getMessage());
         }
-    }
-
-    private static HealthCheckResponse answer(HealthCheckResponseBuilder response, @Nullable String reason) {
-        if (reason != null) {
-            response.withData("reason", Redaction.withoutPaths(reason)).withData("code", StatusData.code(reason));
-        }
-        return response.status(reason == null).build();
     }
 }

@@ -3,8 +3,8 @@ package io.muster.cdi.health;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
-import io.muster.service.management.internal.Probes;
-import io.muster.status.Redaction;
+import io.muster.status.ProbeRules;
+import io.muster.status.StatusReport;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -42,14 +42,11 @@ public class LivenessCheck implements HealthCheck {
         try {
             String reason = null;
             for (String group : cluster.groups()) {
-                String found = Probes.notLive(cluster.glance(group), config);
+                String found = ProbeRules.notLive(cluster.glance(group), config);
                 reason = reason == null ? found : reason;
             }
-            StatusData.add(response, cluster.glance());
-            if (reason != null) {
-                response.withData("reason", Redaction.withoutPaths(reason)).withData("code", StatusData.code(reason));
-            }
-            return response.status(reason == null).build();
+            StatusData.add(response, new StatusReport(cluster.glance()).healthData());
+            return StatusData.answer(response, reason);
         } catch (NotReadyException e) {
             // Before the start and after the stop nothing runs that could be stuck.
             return response.withData("phase", e.phase().name()).up().build();

@@ -1,10 +1,9 @@
 package io.muster.cdi.health;
 
 import io.muster.cdi.Cluster;
-import io.muster.cdi.service.ServiceRuntime;
+import io.muster.cdi.extension.model.Addon;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.util.Map;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
@@ -18,7 +17,7 @@ import org.eclipse.microprofile.health.Readiness;
 @ApplicationScoped
 public class ReadinessCheck implements HealthCheck {
     private final Cluster cluster;
-    private final ServiceRuntime runtime;
+    private final Addon.Health runtime;
 
     /** For the proxies of the container only. */
     @SuppressWarnings("NullAway") // no method of theirs uses it
@@ -28,16 +27,13 @@ public class ReadinessCheck implements HealthCheck {
     }
 
     @Inject
-    ReadinessCheck(Cluster cluster, ServiceRuntime runtime) {
+    ReadinessCheck(Cluster cluster, Addon.Health runtime) {
         this.runtime = runtime;
         this.cluster = cluster;
     }
 
     @Override
     public HealthCheckResponse call() {
-        return new GroupReadiness("muster", cluster, cluster::glance)
-                .call(
-                        runtime::unready,
-                        Map.of("stalled", runtime.stall(), "tasksNotRunning", runtime.tasksNotRunning()));
+        return new GroupReadiness("muster", cluster, cluster::glance).call(runtime::unready, runtime.notes());
     }
 }

@@ -2,7 +2,8 @@ package io.muster.cdi.health;
 
 import io.muster.NotReadyException;
 import io.muster.cdi.Cluster;
-import io.muster.service.management.internal.Probes;
+import io.muster.status.ProbeRules;
+import io.muster.status.StatusReport;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -33,13 +34,13 @@ public class RecoveryCheck implements HealthCheck {
         try {
             boolean recovered = true;
             for (String group : cluster.groups()) {
-                recovered &= Probes.recovered(cluster.glance(group).phase());
+                recovered &= ProbeRules.recovered(cluster.glance(group).phase());
             }
-            StatusData.add(response, cluster.glance());
+            StatusData.add(response, new StatusReport(cluster.glance()).healthData());
             return response.status(recovered).build();
         } catch (NotReadyException e) {
             return response.withData("phase", e.phase().name())
-                    .status(Probes.recovered(e.phase()))
+                    .status(ProbeRules.recovered(e.phase()))
                     .build();
         }
     }

@@ -1,39 +1,33 @@
 package io.muster.cdi.health;
 
-import io.muster.ClusterStatus;
-import io.muster.Member;
 import io.muster.status.Redaction;
+import io.muster.status.StatusReport;
+import java.util.Map;
+import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
+import org.jspecify.annotations.Nullable;
 
-/** Adds the node status that all health checks report. */
+/** Turns a {@link StatusReport} into the response of a health check. */
 final class StatusData {
     private StatusData() {}
 
-    static void add(HealthCheckResponseBuilder response, ClusterStatus status) {
-        long reachable = status.members().stream()
-                .filter(member -> member.state() != Member.State.UNREACHABLE && member.state() != Member.State.UNKNOWN)
-                .count();
-        response.withData("node", status.nodeId())
-                .withData("group", status.group())
-                .withData("phase", status.phase().name())
-                .withData("role", status.role())
-                .withData("leader", status.leaderId() == null ? "none" : status.leaderId())
-                .withData("term", status.term())
-                .withData("commit", status.commitIndex())
-                .withData("applied", status.appliedIndex())
-                .withData("lagMillis", status.lagMillis())
-                .withData("members", status.members().size())
-                .withData("reachable", reachable)
-                .withData("failuresTolerated", status.failuresTolerated());
-        if (status.warning() != null) {
-            response.withData("warning", Redaction.withoutPaths(status.warning()));
-        }
+    static void add(HealthCheckResponseBuilder response, Map<String, @Nullable Object> data) {
+        data.forEach((key, value) -> {
+            switch (value) {
+                case null -> {}
+                case Boolean flag -> response.withData(key, flag);
+                case Number number -> response.withData(key, number.longValue());
+                default -> response.withData(key, value.toString());
+            }
+        });
     }
 
-    /** The code that a reason starts with. */
-    static String code(String reason) {
-        int space = reason.indexOf(' ');
-        String first = space < 0 ? reason : reason.substring(0, space);
-        return first.startsWith("MUSTER-") ? first : "MUSTER-0103";
+    /** Completes a response, which is down if there is a reason. */
+    static HealthCheckResponse answer(HealthCheckResponseBuilder response, @Nullable String reason) {
+        if (reason != null) {
+            String code = reason.startsWith("MUSTER-") ? reason.split(" ", 2)[0] : "MUSTER-0103";
+            response.withData("reason", Redaction.withoutPaths(reason)).withData("code", code);
+        }
+        return response.status(reason == null).build();
     }
 }

@@ -3,14 +3,15 @@ package io.muster.cdi.service;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.WorkflowThread;
 import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,11 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The services that one application uses, found by reflection on its classes, and their life cycle. */
-public final class ServiceDeployment {
+public final class ServiceDeployment implements Addon.Deployed {
     private final List<ServiceBinding> bindings;
     private final Services services;
     private final AtomicBoolean started = new AtomicBoolean();
@@ -38,37 +38,35 @@ public final class ServiceDeployment {
     }
 
     private static List<ServiceBinding> newBindings() {
-        List<ServiceBinding> bindings = new ArrayList<>();
-        bindings.add(new SqlBinding());
-        bindings.add(new ContextBinding());
-        bindings.add(new CollectionBinding());
-        bindings.add(new TopicBinding());
-        bindings.add(new EntityBinding());
-        bindings.add(new TaskBinding());
-        bindings.add(new AdoptionBinding());
-        bindings.add(new WorkflowBinding());
-        bindings.add(new JobBinding());
-        bindings.add(new OutboxBinding());
-        return bindings;
+        return List.of(
+                new SqlBinding(),
+                new ContextBinding(),
+                new CollectionBinding(),
+                new TopicBinding(),
+                new EntityBinding(),
+                new TaskBinding(),
+                new AdoptionBinding(),
+                new WorkflowBinding(),
+                new JobBinding(),
+                new OutboxBinding());
     }
 
     /** Returns the classes that the container's extension must add as beans or interceptors. */
     public static List<Class<?>> beans() {
-        List<Class<?>> beans = new ArrayList<>();
-        beans.add(ServiceRuntime.class);
-        beans.add(CollectionProducers.class);
-        beans.add(TopicProducers.class);
-        beans.add(TaskProducers.class);
-        beans.add(EntityProducers.class);
-        beans.add(AdoptionInterceptor.class);
-        beans.add(AdoptedLocks.class);
-        beans.add(WorkflowProducers.class);
-        beans.add(OutboxProducers.class);
-        beans.add(ActivityInterceptor.class);
-        beans.add(ActivityMethods.class);
-        beans.add(ContextCarriers.class);
-        beans.add(ShardGroupResolvers.class);
-        return beans;
+        return List.of(
+                ServiceRuntime.class,
+                CollectionProducers.class,
+                TopicProducers.class,
+                TaskProducers.class,
+                EntityProducers.class,
+                AdoptionInterceptor.class,
+                AdoptedLocks.class,
+                WorkflowProducers.class,
+                OutboxProducers.class,
+                ActivityInterceptor.class,
+                ActivityMethods.class,
+                ContextCarriers.class,
+                ShardGroupResolvers.class);
     }
 
     /**
@@ -135,15 +133,16 @@ public final class ServiceDeployment {
         }
     }
 
-    /** Returns the beans that the container's extension must add, each with the supplier of its instance. */
-    public Map<NamedBean, Supplier<Object>> namedBeans() {
-        Map<NamedBean, Supplier<Object>> beans = new LinkedHashMap<>();
-        bindings.forEach(binding -> binding.namedBeans()
-                .forEach(bean -> beans.put(bean, () -> bean.create().apply(services))));
-        return beans;
+    @Override
+    public List<Addon.Named> namedBeans() {
+        return bindings.stream()
+                .flatMap(binding -> binding.namedBeans().stream())
+                .map(bean -> new Addon.Named(bean.type(), bean.name(), bean.readOnly(), () -> bean.create()
+                        .apply(services)))
+                .toList();
     }
 
-    /** Returns the application's groups followed by those of the services, so the first is always the application's. */
+    @Override
     public Map<String, CommandHandler> after(Map<String, CommandHandler> groups) {
         Map<String, CommandHandler> all = new LinkedHashMap<>(groups);
         bindings.forEach(binding -> all.replaceAll(binding::decorate));
@@ -159,7 +158,7 @@ public final class ServiceDeployment {
         return all;
     }
 
-    /** Makes the services available to the application, once the node runs. After a failure, call {@link #stop}. */
+    @Override
     public void attach(MusterNode node, BeanContainer container) {
         services.attach(node);
         if (node.config().client()) {
@@ -187,7 +186,7 @@ public final class ServiceDeployment {
                         Level.WARNING, "MUSTER-0998 " + limit + ". Use a durable topic, or run that code on a member"));
     }
 
-    /** Starts the annotated background work. Further calls have no effect. */
+    @Override
     public void start(BeanContainer container) {
         if (started.compareAndSet(false, true)
                 && !services.node().config().membership().witness()) {
@@ -196,12 +195,17 @@ public final class ServiceDeployment {
         }
     }
 
-    /** Stops taking work, and waits for the running work; see {@link Services#drain}. */
+    @Override
+    public void checkCaller() {
+        WorkflowThread.forbid("a replicated bean");
+    }
+
+    @Override
     public void drain() {
         services.drain();
     }
 
-    /** Stops the services; call it before the node is closed. */
+    @Override
     public void stop() {
         services.close();
     }

@@ -3,11 +3,13 @@ package io.muster.cdi.service;
 import io.muster.ClusterStatus;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.release.OpenWork;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.management.Setting;
 import io.muster.service.management.internal.ManagementApi;
+import io.muster.service.management.internal.Probes;
 import io.muster.service.workflow.internal.WorkflowClient;
 import io.muster.spi.BackupTarget;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives producers, interceptors and the management API access to the running services. */
 @ApplicationScoped
-public class ServiceRuntime implements OpenWork {
+public class ServiceRuntime implements OpenWork, Addon.Health {
     private volatile @Nullable Services services;
     private volatile @Nullable ManagementApi management;
 
@@ -46,15 +48,15 @@ public class ServiceRuntime implements OpenWork {
         services = running;
     }
 
-    /** Returns why a service keeps this node unready, or empty. */
+    @Override
     public Optional<String> unready() {
         Services running = services;
-        if (running != null && running.draining()) {
-            return Optional.of("the node is stopping");
-        }
-        return running != null && running.runs(Service.WORKFLOWS)
-                ? running.workflows().unready()
-                : Optional.empty();
+        return running == null ? Optional.empty() : Probes.unready(running);
+    }
+
+    @Override
+    public Map<String, Optional<String>> notes() {
+        return Map.of("stalled", stall(), "tasksNotRunning", tasksNotRunning());
     }
 
     @Override
@@ -65,13 +67,13 @@ public class ServiceRuntime implements OpenWork {
     }
 
     /** Returns the first relay of this node that makes no progress. */
-    public Optional<String> stall() {
+    private Optional<String> stall() {
         Services running = services;
         return running == null ? Optional.empty() : running.stalls().stream().findFirst();
     }
 
     /** Returns how many singletons, schedules and consumers no node runs, by kind and state. Names are not public. */
-    public Optional<String> tasksNotRunning() {
+    private Optional<String> tasksNotRunning() {
         Services running = services;
         if (running == null
                 || !running.runs(Service.LOCKS)

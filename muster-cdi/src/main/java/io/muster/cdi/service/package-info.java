@@ -1,6 +1,6 @@
 /**
- * Binds the services to CDI with what CDI Lite has: beans, producers and interceptors. A container's extension passes
- * the application's classes to {@link io.muster.cdi.service.ServiceDeployment}, which is the only discovery seam.
+ * Binds the services to CDI with what CDI Lite has: beans, producers and interceptors. The bean code reaches
+ * them only through {@link io.muster.cdi.extension.model.Addon}.
  *
  * <p>This package is internal: it may change in any release.
  */

@@ -1,10 +1,7 @@
 package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.Replicated;
-import io.muster.service.collection.ReplicatedMap;
-import io.muster.service.collection.internal.CollectionTypes;
-import io.muster.service.topic.DurableTopic;
-import io.muster.service.topic.TransientTopic;
+import io.muster.cdi.extension.model.Addon;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Stereotype;
@@ -98,7 +95,7 @@ final class ClassModel {
                 : nameOf(type).startsWith(MUSTER);
     }
 
-    private static String nameOf(Type type) {
+    static String nameOf(Type type) {
         if (type.isParameterizedType()) {
             return nameOf(type.asParameterizedType().genericClass());
         }
@@ -106,17 +103,13 @@ final class ClassModel {
     }
 
     /** Returns the name and the type of the collection or topic that an injection point names with a qualifier. */
-    static Optional<Map.Entry<String, Type>> collection(InjectionPointInfo point, Class<?> naming) {
+    static Optional<Map.Entry<String, Type>> collection(InjectionPointInfo point, Class<?> naming, Addon addon) {
         boolean lookup =
                 List.of(Instance.class.getName(), Provider.class.getName()).contains(nameOf(point.type()));
         Type type = lookup && point.type().isParameterizedType()
                 ? point.type().asParameterizedType().typeArguments().getFirst()
                 : point.type();
-        boolean topic = List.of(DurableTopic.class.getName(), TransientTopic.class.getName())
-                .contains(nameOf(type));
-        if (!topic
-                && (!nameOf(type).startsWith(ReplicatedMap.class.getPackageName())
-                        || !CollectionTypes.isCollection(collectionClass(type)))) {
+        if (addon.namedType(nameOf(type)).isEmpty()) {
             return Optional.empty();
         }
         return point.qualifiers().stream()
@@ -127,14 +120,5 @@ final class ClassModel {
                         : name)
                 .map(name -> Map.entry(name, type))
                 .findFirst();
-    }
-
-    @SuppressWarnings("unchecked") // the builder of a synthetic bean needs one type for all collections
-    static Class<Object> collectionClass(Type type) {
-        try {
-            return (Class<Object>) Class.forName(nameOf(type));
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(nameOf(type) + " is missing from the jar of muster-services", e);
-        }
     }
 }

@@ -1,11 +1,10 @@
 package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.extension.MusterLifecycle;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DeploymentReader;
-import io.muster.cdi.extension.validation.WorkflowCodeCheck;
-import io.muster.cdi.service.ServiceDeployment;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerDiscovery;
 import jakarta.annotation.PreDestroy;
@@ -31,7 +30,6 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
@@ -74,18 +72,14 @@ public class LiteLifecycle {
             (Stereotypes.isReplicated(type) ? replicated : bystanders).add(new ReflectedType<>(type, container));
         }
         Problems problems = new Problems();
-        WorkflowCodeCheck.check(application.classes(), container, problems);
-        Config config = ConfigProvider.getConfig();
-        Optional<MusterLifecycle> made = new DeploymentReader(container, config, problems)
+        Addon addon = Addon.create();
+        addon.checkCode(application.classes(), container, problems);
+
+        Optional<MusterLifecycle> made = new DeploymentReader(container, ConfigProvider.getConfig(), problems)
                 .read(replicated, bystanders)
                 .map(deployment -> new MusterLifecycle(
                         deployment,
-                        ServiceDeployment.inspect(
-                                application.classes(),
-                                application.classes(),
-                                deployment.config(),
-                                key -> config.getOptionalValue(key, String.class),
-                                problems),
+                        addon.deploy(application.classes(), application.classes(), deployment.config(), problems),
                         container,
                         new ReflectedTargets(container),
                         (Bean<RequestState>) container.resolve(container.getBeans(RequestState.class))));

@@ -5,9 +5,9 @@ import io.muster.cdi.ReadOnly;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.MusterExtension;
 import io.muster.cdi.extension.Routed;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.guard.MissingExtensionInterceptor;
 import io.muster.cdi.health.GroupChecks;
-import io.muster.cdi.service.NamedBean;
 import jakarta.decorator.Decorator;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
@@ -42,6 +42,7 @@ import java.util.TreeSet;
 public class MusterBuildExtension implements BuildCompatibleExtension {
     private static final String OURS = "io.muster.cdi.";
 
+    private final Addon addon = Addon.create();
     private final Map<String, ClassInfo> beans = new TreeMap<>();
     private final Set<String> groups = new TreeSet<>();
     private final Map<String, Type> collections = new TreeMap<>();
@@ -56,7 +57,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         scanned.add(LiteLifecycle.class.getName());
         scanned.add(RequestState.class.getName());
         scanned.add(FacadeInterceptor.class.getName());
-        MusterExtension.beans().forEach(type -> scanned.add(type.getName()));
+        MusterExtension.beans(addon).forEach(type -> scanned.add(type.getName()));
     }
 
     /** Binds replicated classes to the router, and keeps the beans that Muster looks up at run time. */
@@ -141,9 +142,9 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         ClassModel.replicated(type)
                 .ifPresent(annotation -> groups.add(ClassModel.text(annotation, "group", MusterNode.DEFAULT_GROUP)));
         for (InjectionPointInfo point : bean.injectionPoints()) {
-            ClassModel.collection(point, ReadOnly.class)
+            ClassModel.collection(point, ReadOnly.class, addon)
                     .ifPresent(named -> readOnlyCollections.putIfAbsent(named.getKey(), named.getValue()));
-            ClassModel.collection(point, Named.class)
+            ClassModel.collection(point, Named.class, addon)
                     .ifPresent(named -> collections.putIfAbsent(named.getKey(), named.getValue()));
         }
     }
@@ -163,14 +164,16 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         }
     }
 
-    private static void addCollection(SyntheticComponents components, String name, Type type, boolean readOnly) {
+    @SuppressWarnings("unchecked") // the builder of a synthetic bean needs one type for all collections
+    private void addCollection(SyntheticComponents components, String name, Type type, boolean readOnly) {
         components
-                .addBean(ClassModel.collectionClass(type))
+                .addBean(
+                        (Class<Object>) addon.namedType(ClassModel.nameOf(type)).orElseThrow())
                 .type(type)
-                .qualifier(NamedBean.qualifier(name, readOnly))
+                .qualifier(Addon.Named.qualifier(name, readOnly))
                 .scope(ApplicationScoped.class)
-                .withParam(CollectionCreator.NAME, name)
-                .withParam(CollectionCreator.READ_ONLY, readOnly)
-                .createWith(CollectionCreator.class);
+                .withParam(NamedBeanCreator.NAME, name)
+                .withParam(NamedBeanCreator.READ_ONLY, readOnly)
+                .createWith(NamedBeanCreator.class);
     }
 }

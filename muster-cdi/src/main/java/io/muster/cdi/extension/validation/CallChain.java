@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A method together with the calls that lead to it. The analysis visits a method once per chain, so a helper can
  * receive state from one caller and a local copy from another. Equal chains are the same instance.
  */
-final class CallChain {
+public final class CallChain {
     private final @Nullable CallChain caller;
     private final Class<?> type;
     private final String method;
@@ -66,7 +66,8 @@ final class CallChain {
         return caller == null ? name : caller + " -> " + name;
     }
 
-    static String simpleName(Class<?> type) {
+    /** Returns the name of a class for a message. An anonymous class has no simple name. */
+    public static String simpleName(Class<?> type) {
         return type.isAnonymousClass()
                 ? type.getName().substring(type.getName().lastIndexOf('.') + 1)
                 : type.getSimpleName();

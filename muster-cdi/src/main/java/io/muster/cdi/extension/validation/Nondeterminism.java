@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param what the call or field, such as {@code Instant.now()}
  * @param chain the calls that lead there
  */
-record Nondeterminism(Kind kind, String what, CallChain chain) {
+public record Nondeterminism(Kind kind, String what, CallChain chain) {
     private static final String RANDOM_REMEDY = "Inject a @Deterministic RandomGenerator, or use ApplyContext.random()";
     private static final String ARGUMENT_REMEDY = "Obtain the value in the caller and pass it as an argument";
 
     /** The kinds of non-determinism, each with its replacement. */
-    enum Kind {
+    public enum Kind {
         CLOCK("Inject a @Deterministic Clock, or use ApplyContext.time()"),
         CALENDAR("Set its time from ApplyContext.time() or a @Deterministic Clock"),
         RANDOM(RANDOM_REMEDY),
@@ -45,7 +45,7 @@ record Nondeterminism(Kind kind, String what, CallChain chain) {
         }
 
         /** Returns whether a use deserves a warning even if its value reaches neither state nor result. */
-        boolean alwaysReported() {
+        public boolean alwaysReported() {
             return this == CLOCK || this == RANDOM || this == UUID || this == IO || this == THREADS;
         }
     }
@@ -113,7 +113,7 @@ record Nondeterminism(Kind kind, String what, CallChain chain) {
     }
 
     /** Returns the kind of non-determinism that a call introduces, or null. */
-    static @Nullable Kind of(ClassFile.Use call) {
+    public static @Nullable Kind of(ClassFile.Use call) {
         String text = call.owner() + "." + call.method();
         for (Rule rule : RULES) {
             if (rule.call().matcher(text).lookingAt()) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link CodeWalk} reaches less. Its checks keep it, because this walk would refuse beans that deploy today.
  */
-final class ReceiverWalk {
+public final class ReceiverWalk {
     private static final int METHODS_MAX = 5_000;
 
     private final CodeWalk files = new CodeWalk();
@@ -55,27 +55,27 @@ final class ReceiverWalk {
      * @param use the reference to the called method
      * @param onThis whether the receiver is the calling object, so that no interceptor runs
      */
-    record Call(Executable in, Class<?> owner, ClassFile.Use use, boolean onThis) {}
+    public record Call(Executable in, Class<?> owner, ClassFile.Use use, boolean onThis) {}
 
     /** Inspects the code of a visited method. */
-    interface Inspector {
+    public interface Inspector {
         void inspect(Executable method, MethodBody body, List<Call> calls);
     }
 
     /** Inspects one possible target of a call, and returns whether to visit it. */
-    interface Guide {
+    public interface Guide {
         boolean follow(Call call, Class<?> receiver, Executable target);
     }
 
     /** @param injected returns the classes of the beans that a field of a bean can hold */
-    ReceiverWalk(BiFunction<Class<?>, Field, List<Class<?>>> injected, Inspector inspector, Guide guide) {
+    public ReceiverWalk(BiFunction<Class<?>, Field, List<Class<?>>> injected, Inspector inspector, Guide guide) {
         this.injected = injected;
         this.inspector = inspector;
         this.guide = guide;
     }
 
     /** Visits what a method of a bean reaches. Returns false if the walk was cut, or a class could not be read. */
-    boolean from(Class<?> bean, Method start) {
+    public boolean from(Class<?> bean, Method start) {
         boolean complete = true;
         addBean(bean);
         enter(start);

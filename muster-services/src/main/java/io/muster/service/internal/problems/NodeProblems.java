@@ -5,8 +5,8 @@ import io.muster.ClusterStatus;
 import io.muster.GroupException;
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.status.ProbeRules;
 import io.muster.status.Redaction;
-import io.muster.status.StuckThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class NodeProblems {
         List<Problem> found = new ArrayList<>(of(groups));
         groups.stream()
                 .filter(group -> group.failure() == null)
-                .flatMap(group -> Stream.ofNullable(StuckThreads.in(group, node.config())))
+                .flatMap(group -> Stream.ofNullable(ProbeRules.stuckThread(group, node.config())))
                 .findFirst()
                 .ifPresent(reason -> found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", reason)));
         unready.get()

@@ -5,11 +5,13 @@ import io.muster.GroupException;
 import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.MusterNode;
+import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.backup.internal.BackupDownload;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.management.NodeInfo;
 import io.muster.service.management.NodeLoad;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
@@ -25,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The routes for members, leaders, shards, snapshots and backups. */
 final class ClusterRoutes {
@@ -34,17 +37,6 @@ final class ClusterRoutes {
     private final MusterNode node;
     private final Instant started;
     private final AtomicBoolean backingUp = new AtomicBoolean();
-
-    /** The components of the API's record of this name, and a figure that the API derives from them. */
-    public record NodeInfo(
-            String nodeId,
-            String clusterName,
-            Instant started,
-            Optional<String> reason,
-            List<String> services,
-            boolean admin,
-            List<ClusterStatus> groups,
-            int failuresTolerated) {}
 
     ClusterRoutes(Services services, Instant started) {
         this.services = services;
@@ -117,27 +109,28 @@ final class ClusterRoutes {
                 .with("Content-Disposition", "attachment; filename=\"muster.backup\"");
     }
 
-    private NodeInfo info(Arguments in) {
+    private Map<String, @Nullable Object> info(Arguments in) {
         List<ClusterStatus> groups = groups(node);
         Optional<String> reason = groups.stream()
                 .filter(group -> !group.ready())
                 .findFirst()
                 .map(group -> group.reason() + " (group " + group.group() + ")")
-                .or(() ->
-                        services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
+                .or(() -> Probes.unverified(services));
         List<String> running = Stream.of(Service.values())
                 .filter(services::runs)
                 .map(service -> service.name().toLowerCase(Locale.ROOT))
                 .toList();
-        return new NodeInfo(
+        NodeInfo info = new NodeInfo(
                 node.id(),
                 node.config().node().clusterName(),
                 started,
                 reason,
                 running,
                 in.caller.level() == Access.Level.ADMIN,
-                groups,
-                groups.stream().mapToInt(ClusterStatus::failuresTolerated).min().orElse(0));
+                groups);
+        Map<String, @Nullable Object> fields = Json.fields(info);
+        fields.put("failuresTolerated", info.failuresTolerated());
+        return fields;
     }
 
     static List<ClusterStatus> groups(MusterNode node) {

@@ -1,5 +1,6 @@
 package io.muster.service.management.internal;
 
+import io.muster.service.management.NodeInfo;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -147,6 +148,10 @@ final class OpenApi {
                         component.getAnnotatedType().isAnnotationPresent(Nullable.class) && !schema.isEmpty()
                                 ? nullable(schema)
                                 : schema);
+            }
+            if (raw == NodeInfo.class) {
+                // The route adds this figure, which the record derives.
+                properties.put("failuresTolerated", schema(int.class));
             }
             schemas.put(raw.getSimpleName(), object("type", "object", "properties", properties));
             return object("$ref", "#/components/schemas/" + raw.getSimpleName());

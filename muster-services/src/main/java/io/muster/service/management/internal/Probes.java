@@ -2,18 +2,16 @@ package io.muster.service.management.internal;
 
 import io.muster.ClusterStatus;
 import io.muster.GroupException;
-import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.inspect.ReplicaAccess;
-import io.muster.json.Json;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.status.ProbeRules;
 import io.muster.status.Redaction;
-import io.muster.status.StuckThreads;
+import io.muster.status.StatusReport;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The endpoints that need no credentials, for a node without MicroProfile: health, metrics and status. */
 public final class Probes {
-    private static final String DISK_FULL = "MUSTER-0201";
 
     private final Services services;
     private final MusterNode node;
@@ -34,21 +31,13 @@ public final class Probes {
         this.node = services.node();
     }
 
-    /** Returns why a node should be restarted, or null. */
-    public static @Nullable String notLive(ClusterStatus status, MusterConfig config) {
-        if (status.failure() != null) {
-            // With a full disk the threads have ended on purpose, and a restart fails until there is space.
-            return status.failure().startsWith(DISK_FULL) ? null : status.failure();
-        }
-        return StuckThreads.in(status, config);
+    /** Returns why a service keeps its node unready, or empty. */
+    public static Optional<String> unready(Services services) {
+        return services.draining() ? Optional.of("the node is stopping") : unverified(services);
     }
 
-    /** Returns whether a node in this phase has replayed its log. */
-    public static boolean recovered(ClusterStatus.Phase phase) {
-        return switch (phase) {
-            case STARTING, RECOVERING, HALTED -> false;
-            case RUNNING, STOPPING, STOPPED -> true;
-        };
+    static Optional<String> unverified(Services services) {
+        return services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty();
     }
 
     /** Answers a request for an absolute path. */
@@ -80,25 +69,19 @@ public final class Probes {
     }
 
     private Map<String, Object> live() {
-        return check("muster-live", first(status -> notLive(status, node.config())));
+        return check("muster-live", first(status -> ProbeRules.notLive(status, node.config())));
     }
 
     private Map<String, Object> started() {
         return check(
                 "muster-recovery",
-                first(status -> recovered(status.phase()) ? null : "the phase is " + status.phase()));
+                first(status -> ProbeRules.recovered(status.phase()) ? null : "the phase is " + status.phase()));
     }
 
     private Map<String, Object> ready() {
-        if (services.draining()) {
-            return check("muster", Optional.of("the node is stopping"));
-        }
-        return check(
-                "muster",
-                first(ClusterStatus::reason)
-                        .or(() -> services.runs(Service.WORKFLOWS)
-                                ? services.workflows().unready()
-                                : Optional.empty()));
+        // That the node is stopping comes before all other reasons.
+        Optional<String> ofGroup = services.draining() ? Optional.empty() : first(ClusterStatus::reason);
+        return check("muster", ofGroup.or(() -> unready(services)));
     }
 
     private Optional<String> first(Function<ClusterStatus, @Nullable String> problem) {
@@ -148,13 +131,6 @@ public final class Probes {
         } catch (IllegalArgumentException | GroupException e) {
             return refusal(404, "this node has no such group: omit the parameter for the main group");
         }
-        Map<String, @Nullable Object> fields = Json.fields(status);
-        fields.put("digest", HexFormat.of().toHexDigits(status.digest()));
-        for (String message : List.of("reason", "failure", "warning")) {
-            if (fields.get(message) instanceof String text) {
-                fields.put(message, Redaction.withoutPaths(text));
-            }
-        }
-        return ApiResponse.json(200, fields);
+        return ApiResponse.json(200, new StatusReport(status).components());
     }
 }

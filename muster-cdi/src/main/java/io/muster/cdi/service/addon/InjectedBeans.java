@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.validation;
+package io.muster.cdi.service.addon;
 
 import io.muster.codec.TypeVariables;
 import jakarta.annotation.Priority;

@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.validation;
+package io.muster.cdi.service.addon;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;

@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.validation;
+package io.muster.cdi.service.addon;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
@@ -8,6 +8,9 @@ import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.cdi.extension.validation.CallChain;
+import io.muster.cdi.extension.validation.Nondeterminism;
+import io.muster.cdi.extension.validation.ReceiverWalk;
 import io.muster.service.workflow.WorkflowCode;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.reflect.Executable;
@@ -23,7 +26,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the bytecode that the {@code run} method of a workflow reaches, and reports what a replay would get wrong. */
-public final class WorkflowCodeCheck {
+final class WorkflowCodeCheck {
     private static final Set<String> UNWINDING = Set.of("java/lang/Throwable", "java/lang/Error");
     private static final Pattern WAITS =
             Pattern.compile("java/lang/Thread\\.(sleep|join)|java/util/concurrent/TimeUnit\\.sleep"
@@ -40,7 +43,7 @@ public final class WorkflowCodeCheck {
     }
 
     /** Checks the workflows among some enabled bean classes. The container resolves their injection points. */
-    public static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+    static void check(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
         InjectedBeans injected = new InjectedBeans(container, beans);
         beans.stream()
                 .filter(bean -> bean.isAnnotationPresent(Workflow.class) && WorkflowCode.class.isAssignableFrom(bean))

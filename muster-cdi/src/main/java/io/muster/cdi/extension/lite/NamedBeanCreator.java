@@ -5,24 +5,23 @@ import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.build.compatible.spi.Parameters;
 import jakarta.enterprise.inject.build.compatible.spi.SyntheticBeanCreator;
 
-/** Creates the bean of a named collection. */
-public class CollectionCreator implements SyntheticBeanCreator<Object> {
+/** Creates a named bean of the services, such as a collection. */
+public class NamedBeanCreator implements SyntheticBeanCreator<Object> {
     static final String NAME = "name";
     static final String READ_ONLY = "readOnly";
 
     /** Called by the container. */
-    public CollectionCreator() {}
+    public NamedBeanCreator() {}
 
     @Override
     public Object create(Instance<Object> lookup, Parameters parameters) {
         String name = parameters.get(NAME, String.class);
         boolean readOnly = parameters.get(READ_ONLY, Boolean.class);
-        return lookup.select(MusterLifecycle.class).get().services().namedBeans().entrySet().stream()
-                .filter(bean ->
-                        bean.getKey().name().equals(name) && bean.getKey().readOnly() == readOnly)
+        return lookup.select(MusterLifecycle.class).get().services().namedBeans().stream()
+                .filter(bean -> bean.name().equals(name) && bean.readOnly() == readOnly)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no injection point names the collection '" + name + "'"))
-                .getValue()
+                .instance()
                 .get();
     }
 }

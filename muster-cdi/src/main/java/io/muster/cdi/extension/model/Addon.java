@@ -1,0 +1,104 @@
+package io.muster.cdi.extension.model;
+
+import io.muster.MusterConfig;
+import io.muster.MusterNode;
+import io.muster.cdi.ReadOnly;
+import io.muster.spi.CommandHandler;
+import jakarta.enterprise.inject.literal.NamedLiteral;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The services, as the bean code sees them. The bean code imports neither them nor their bindings. Both front ends use
+ * this interface, so it has no type that only one kind of container knows.
+ */
+public interface Addon {
+    /** Returns a new instance, for one application. The implementation is found by name, so that no import is needed. */
+    static Addon create() {
+        try {
+            return Class.forName("io.muster.cdi.service.addon.ServiceAddon")
+                    .asSubclass(Addon.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("ServiceAddon is missing from the jar of muster-cdi", e);
+        }
+    }
+
+    /** Returns the classes that a front end must add as beans or interceptors. One of them is the {@link Health}. */
+    List<Class<?>> beans();
+
+    /** Returns the interceptor binding that a front end adds to each method that {@link #intercepts} accepts. */
+    Annotation interceptorBinding();
+
+    /** Returns whether a method of the application needs the {@link #interceptorBinding}. Any thread may call this. */
+    boolean intercepts(Method method);
+
+    /** Returns the class of a name if its injection points get a {@link Named} bean. It loads no application class. */
+    Optional<Class<?>> namedType(String className);
+
+    /** Checks the bytecode of the enabled bean classes. The container resolves their injection points. */
+    void checkCode(Collection<Class<?>> beans, BeanContainer container, Problems problems);
+
+    /**
+     * Finds out what an application uses.
+     *
+     * @param beans its enabled bean classes
+     * @param injected all classes into which the container injects
+     */
+    Deployed deploy(Collection<Class<?>> beans, Collection<Class<?>> injected, MusterConfig config, Problems problems);
+
+    /** The services of one application, and their life cycle. */
+    interface Deployed {
+        /** Returns the beans that a front end must add. */
+        List<Named> namedBeans();
+
+        /** Returns the application's groups followed by those of the services, so the first is the application's. */
+        Map<String, CommandHandler> after(Map<String, CommandHandler> groups);
+
+        /** Makes the services available to the application, once the node runs. After a failure, call {@link #stop}. */
+        void attach(MusterNode node, BeanContainer container);
+
+        /** Starts the annotated background work. Further calls have no effect. */
+        void start(BeanContainer container);
+
+        /** Throws if the current thread must not call a replicated bean. */
+        void checkCaller();
+
+        /** Stops taking work, and waits for the running work. */
+        void drain();
+
+        /** Stops the services; call it before the node is closed. */
+        void stop();
+    }
+
+    /** What the services add to the readiness check. */
+    interface Health {
+        /** Returns why a service keeps this node unready, or empty. */
+        Optional<String> unready();
+
+        /** Returns the findings that leave the node ready, by their key in the data of the check. */
+        Map<String, Optional<String>> notes();
+    }
+
+    /**
+     * An application-scoped bean with a name. A producer cannot supply it, because the name takes part in resolution.
+     *
+     * @param type its only bean type besides {@code Object}
+     * @param readOnly whether its qualifier is {@link ReadOnly} instead of {@code @Named}
+     * @param instance creates the instance, once the node runs
+     */
+    record Named(Type type, String name, boolean readOnly, Supplier<Object> instance) {
+        /** Returns the qualifier of a bean with these components. */
+        public static Annotation qualifier(String name, boolean readOnly) {
+            return readOnly ? ReadOnly.Literal.of(name) : NamedLiteral.of(name);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.muster.cdi.service.addon;
+
+import io.muster.MusterConfig;
+import io.muster.bytecode.Classes;
+import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.service.Adopted;
+import io.muster.cdi.service.AdoptionBinding;
+import io.muster.cdi.service.ServiceDeployment;
+import io.muster.service.collection.ReplicatedMap;
+import io.muster.service.collection.internal.CollectionTypes;
+import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.TransientTopic;
+import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.jspecify.annotations.Nullable;
+
+/** The only {@link Addon}. {@link Addon#create} has the name of this class. */
+public final class ServiceAddon implements Addon {
+    private @Nullable Boolean adopts;
+
+    @Override
+    public List<Class<?>> beans() {
+        return ServiceDeployment.beans();
+    }
+
+    @Override
+    public Annotation interceptorBinding() {
+        return Adopted.Literal.INSTANCE;
+    }
+
+    @Override
+    public boolean intercepts(Method method) {
+        return AdoptionBinding.foreign(method) && AdoptionBinding.interceptable(method) && adopts();
+    }
+
+    private synchronized boolean adopts() {
+        if (adopts == null) {
+            adopts = AdoptionBinding.enabled(ServiceAddon::property);
+        }
+        return adopts;
+    }
+
+    private static Optional<String> property(String key) {
+        return ConfigProvider.getConfig().getOptionalValue(key, String.class);
+    }
+
+    @Override
+    public Optional<Class<?>> namedType(String className) {
+        boolean topic = List.of(DurableTopic.class.getName(), TransientTopic.class.getName())
+                .contains(className);
+        return topic || className.startsWith(ReplicatedMap.class.getPackageName())
+                ? Classes.load(className, ServiceAddon.class)
+                        .filter(type -> topic || CollectionTypes.isCollection(type))
+                : Optional.empty();
+    }
+
+    @Override
+    public void checkCode(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
+        WorkflowCodeCheck.check(beans, container, problems);
+    }
+
+    @Override
+    public Deployed deploy(
+            Collection<Class<?>> beans, Collection<Class<?>> injected, MusterConfig config, Problems problems) {
+        return ServiceDeployment.inspect(beans, injected, config, ServiceAddon::property, problems);
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * Adds the services to the bean code: it passes the classes of an application to the bindings, and checks the code of
+ * its workflows.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.cdi.service.addon;
+
+import org.jspecify.annotations.NullMarked;
