@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.lite;
 
+import io.muster.cdi.extension.model.AnnotatedView;
 import io.muster.cdi.extension.validation.InjectedConstructor;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.literal.InjectLiteral;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  *
  * @param <T> the class
  */
-final class ReflectedType<T> extends ReflectedElement implements AnnotatedType<T> {
+final class ReflectedType<T> extends AnnotatedView implements AnnotatedType<T> {
     private final Class<T> type;
     private final Set<AnnotatedConstructor<T>> constructors = new LinkedHashSet<>();
     private final Set<AnnotatedMethod<? super T>> methods = new LinkedHashSet<>();
@@ -85,7 +86,7 @@ final class ReflectedType<T> extends ReflectedElement implements AnnotatedType<T
         return fields;
     }
 
-    private abstract class ReflectedMember extends ReflectedElement implements AnnotatedMember<T> {
+    private abstract class ReflectedMember extends AnnotatedView implements AnnotatedMember<T> {
         ReflectedMember(Type type, List<Annotation> annotations) {
             super(type, annotations);
         }
@@ -160,7 +161,7 @@ final class ReflectedType<T> extends ReflectedElement implements AnnotatedType<T
         }
     }
 
-    private final class ReflectedParameter extends ReflectedElement implements AnnotatedParameter<T> {
+    private final class ReflectedParameter extends AnnotatedView implements AnnotatedParameter<T> {
         private final AnnotatedCallable<T> callable;
         private final int position;
 

@@ -9,14 +9,12 @@ import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.Excerpt;
 import io.muster.codec.Frozen;
-import io.muster.codec.LiveState;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.ObjectState;
 import io.muster.codec.Packer;
 import io.muster.codec.StateObject;
-import io.muster.codec.Unpacker;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
@@ -34,10 +32,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,24 +43,9 @@ import org.jspecify.annotations.Nullable;
  * exception from a bean is a result. An {@code Error} is passed on, and the node rebuilds the state. An unknown command
  * halts this replica, because skipping it would make the replica diverge. Every replica rejects malformed commands in
  * the same way.
- *
- * <pre>
- * state = int form, int log time in ms, str "", int count, (str command), ...
- *         [str "@Migrate", int count, (str bean name, int highest migration), ...]
- *         (str bean name, state of the bean), ... nil
- * </pre>
- *
- * <p>The encoding is MessagePack; see {@link BeanState}. The state lists every command that was ever applied. A build
- * that lacks one of them is older and could drop state, so it refuses the snapshot. A switch to another release clears
- * the list, because no command before it is applied again.
  */
 public final class BeanStateMachine
         implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable {
-    /** The version of the state's encoding. The oldest encoding has the log time in its place. */
-    private static final int FORM = 2;
-    /** The marker before the list of commands. It cannot be the name of a bean. */
-    private static final String COMMANDS = "";
-
     private final Object node;
     private final CommandTable table;
     private String lastCommand = "";
@@ -76,22 +56,13 @@ public final class BeanStateMachine
     private final HookBuffers buffers = new HookBuffers();
     /** Why only a new process can load a state, or null. */
     private volatile @Nullable String tainted;
-    /** The state of each bean, by bean name. */
-    private final SortedMap<String, BeanState> states = new TreeMap<>();
-    /** Names of all commands that were ever applied, by number. */
-    private final Map<Integer, String> applied = new ConcurrentHashMap<>();
-    /** Written under the exclusive lock of the group, read under the shared one. */
-    private Instant lastTime = Instant.EPOCH;
     /** Not null while a write with rollback is applied. */
     private @Nullable Rollback rollback;
 
     private final ThrownExceptions thrown = new ThrownExceptions();
-    private final Migrations migrations;
+    private final GroupState state;
     private final Code code;
     private final ApplicationBuild build;
-
-    /** Whether the state that is being loaded is another release's. */
-    private boolean adopting;
 
     // The command that was last checked for unknown parts, and its decoded form, which saves decoding it again.
     private byte @Nullable [] checked;
@@ -104,7 +75,7 @@ public final class BeanStateMachine
             ReplicaInstances plain,
             EventQueue events,
             LongSupplier fingerprint) {
-        this.migrations = new Migrations(node, beans, plain);
+        this.state = new GroupState(node, table, beans, plain);
         this.code = new Code(fingerprint, new RemoteReads(node, beans, plain));
         this.build = new ApplicationBuild(fingerprint, table.schema());
         this.events = events;
@@ -114,30 +85,27 @@ public final class BeanStateMachine
         this.beans = beans;
         this.plain = plain;
 
-        for (ReplicatedBean<?> bean : beans) {
-            states.put(bean.name(), BeanState.of(bean, plain.of(bean)));
-            if (!hooked.isEmpty()) {
-                plain.recordBuffers(bean, buffers);
-            }
+        if (!hooked.isEmpty()) {
+            beans.forEach(bean -> plain.recordBuffers(bean, buffers));
         }
     }
 
     @Override
     public byte[] apply(byte[] command, ApplyContext entry) {
         EventBuffer context = new EventBuffer(entry);
-        lastTime = context.time();
+        state.advanceTo(context.time());
         CommandTable.Call call =
                 checkedCall != null && command == checked ? checkedCall : table.decode(command, context.index());
         checked = null;
         checkedCall = null;
-        applied.putIfAbsent(call.command().number(), call.command().name());
+        state.addApplied(call.command().number(), call.command().name());
         lastCommand = call.command().name();
         WriteMethod method = call.command().method();
         @Nullable Object[] arguments = call.arguments();
         if (method.takesContext()) {
             arguments[arguments.length - 1] = context;
         }
-        Rollback undo = method.rollback() ? new Rollback(plain, states) : null;
+        Rollback undo = method.rollback() ? state.newRollback() : null;
         rollback = undo;
         try {
             byte[] result = invoke(call.command().bean(), method, arguments, context);
@@ -164,7 +132,7 @@ public final class BeanStateMachine
             Object[] arguments = hook.takesRange() ? new Object[] {first, last, term} : new Object[0];
             try {
                 // The scope of a read, in which the router rejects writes.
-                new ReplicaScope(node, bean.group(), null, lastTime)
+                new ReplicaScope(node, bean.group(), null, state.lastTime())
                         .run(() -> hook.invoker().invoke(plain.of(bean), arguments));
             } catch (Throwable e) {
                 throw new IllegalStateException(hook.where() + " failed: " + e, e);
@@ -224,7 +192,7 @@ public final class BeanStateMachine
 
     /** Log time of the last applied entry. */
     public Instant lastTime() {
-        return lastTime;
+        return state.lastTime();
     }
 
     @Override
@@ -243,17 +211,17 @@ public final class BeanStateMachine
 
     @Override
     public boolean hasApplied(int number) {
-        return applied.containsKey(number);
+        return state.hasApplied(number);
     }
 
     @Override
     public long digest() {
-        return digest(ObjectState::digest);
+        return state.digest(ObjectState::digest);
     }
 
     @Override
     public OptionalLong boundedDigest() {
-        return OptionalLong.of(digest(ObjectState::boundedDigest));
+        return OptionalLong.of(state.digest(ObjectState::boundedDigest));
     }
 
     @Override
@@ -263,21 +231,9 @@ public final class BeanStateMachine
                 .toList();
     }
 
-    private long digest(ToLongBiFunction<ObjectState, Object> ofBean) {
-        long sum = 0;
-        for (ReplicatedBean<?> bean : beans) {
-            sum = sum * 0x9e3779b97f4a7c15L + digest(bean, ofBean);
-        }
-        return sum;
-    }
-
     @Override
     public SortedMap<String, Long> digests() {
-        SortedMap<String, Long> byBean = new TreeMap<>();
-        for (ReplicatedBean<?> bean : beans) {
-            byBean.put(bean.name(), digest(bean, ObjectState::digest));
-        }
-        return byBean;
+        return state.digests();
     }
 
     @Override
@@ -309,29 +265,13 @@ public final class BeanStateMachine
     @Override
     public void save(OutputStream to) {
         Packer out = new Packer(to);
-        write(out);
+        state.write(out);
         out.flush();
     }
 
     @Override
     public @Nullable StateWriter freeze() {
-        return Frozen.of(this::write);
-    }
-
-    private void write(Packer out) {
-        out.integer(FORM);
-        out.integer(lastTime.toEpochMilli());
-        out.string(COMMANDS);
-        out.integer(applied.size());
-        applied.values().stream().sorted().forEach(out::string);
-        migrations.write(out);
-        LiveState.Survey survey = LiveState.forSnapshot(
-                states.values().stream().map(BeanState::fields).toList());
-        states.forEach((name, state) -> {
-            out.string(name);
-            state.write(out, survey);
-        });
-        out.nil();
+        return Frozen.of(state::write);
     }
 
     @Override
@@ -339,78 +279,8 @@ public final class BeanStateMachine
         if (tainted != null) {
             throw new IllegalStateException(tainted + ". Restart this node");
         }
-        Unpacker in = new Unpacker(from);
-        // An application without replicated beans saves no bytes for its default group.
-        boolean empty = in.isAtEnd();
-        long form = empty ? FORM : in.integer();
-        if (form != FORM) {
-            throw new IllegalStateException("it has the form " + form + ", this version of muster-cdi reads " + FORM
-                    + ". Deploy the version that wrote it");
-        }
-        lastTime = Instant.ofEpochMilli(empty ? 0 : in.integer());
-        // a bean that did not exist then begins empty
-        states.values().forEach(BeanState::reset);
-        beans.forEach(plain::resetCaches);
-        applied.clear();
-        migrations.reset();
-        while (!empty && !in.nil()) {
-            String name = in.string();
-            BeanState state = states.get(name);
-            if (name.equals(COMMANDS)) {
-                readCommands(in);
-                continue;
-            }
-            if (name.equals(Migrations.MARKER)) {
-                migrations.read(in);
-                continue;
-            }
-            if (state == null && adopting) {
-                BeanState.skip(in, name);
-                continue;
-            }
-            if (state == null) {
-                throw new IllegalStateException("it contains a bean " + name
-                        + ", which this build does not have. Deploy the"
-                        + " build that wrote it, or annotate the class that replaces it with @Replicated(\"" + name
-                        + "\")");
-            }
-            state.read(in);
-        }
-        in.finish();
-        if (!adopting) {
-            states.values().forEach(state -> state.checkNotMoved(states.values()));
-        }
+        state.load(from);
         events.loaded();
-    }
-
-    private void readCommands(Unpacker in) {
-        Set<Integer> known = table.numbers();
-        long count = in.integer();
-        for (long i = 0; i < count; i++) {
-            String name = in.string();
-            int number = table.number(name);
-            if (adopting || (!known.contains(number) && table.isDropped(name))) {
-                continue;
-            }
-            if (!known.contains(number)) {
-                int dot = name.indexOf('.');
-                throw new IllegalStateException("it contains changes made by " + name + ", "
-                        + table.unknown(name.substring(0, dot), name.substring(dot + 1))
-                        + ". If the write was removed on purpose, add @Dropped(\"" + name.substring(dot + 1)
-                        + "\") to its bean");
-            }
-            applied.put(number, name);
-        }
-    }
-
-    private long digest(ReplicatedBean<?> bean, ToLongBiFunction<ObjectState, Object> ofBean) {
-        Objects.requireNonNull(states.get(bean.name())).fields().inspect();
-        try {
-            return ofBean.applyAsLong(bean.state(), plain.of(bean));
-        } catch (NotEncodableException e) {
-            // A value that cannot be encoded, such as a cycle, exists on every replica and must not halt one.
-            return e.path().hashCode();
-        }
     }
 
     @Override
@@ -471,19 +341,12 @@ public final class BeanStateMachine
 
         @Override
         public List<String> adopt(Load load, ApplyContext context) throws IOException {
-            adopting = true;
-            try (Losses losses = Losses.tolerate()) {
-                load.run();
-                migrations.run(context);
-                return losses.names();
-            } finally {
-                adopting = false;
-            }
+            return state.adopt(load, context);
         }
 
         @Override
         public byte @Nullable [] query(byte[] read) {
-            return reads.run(read, lastTime);
+            return reads.run(read, state.lastTime());
         }
 
         @Override

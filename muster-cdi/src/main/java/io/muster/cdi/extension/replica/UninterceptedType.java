@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.replica;
 
+import io.muster.cdi.extension.model.AnnotatedView;
 import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedConstructor;
@@ -38,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the class
  */
-final class UninterceptedType<T> implements AnnotatedType<T> {
+final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<T> {
     private final AnnotatedType<T> seen;
     private final BeanManager container;
     private final Set<Class<?>> replicated;
-    private final Set<Annotation> annotations;
+
     private final Set<AnnotatedField<? super T>> fields = new LinkedHashSet<>();
     private final Map<Field, Class<?>> neighbours = new LinkedHashMap<>();
     private final Set<AnnotatedMethod<? super T>> methods;
@@ -50,10 +51,11 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
     private final Set<AnnotatedConstructor<T>> constructors = new LinkedHashSet<>();
 
     UninterceptedType(AnnotatedType<T> seen, BeanManager container, Set<Class<?>> replicated) {
+        super(seen.getBaseType(), withoutInterceptors(seen, container));
         this.seen = seen;
         this.container = container;
         this.replicated = replicated;
-        this.annotations = withoutInterceptors(seen.getAnnotations());
+
         for (AnnotatedField<? super T> field : seen.getFields()) {
             Class<?> neighbour = field.isAnnotationPresent(Inject.class) ? replicatedTarget(field) : null;
             if (field.isAnnotationPresent(Inject.class) && ConfigValues.isUnsatisfied(field, container)) {
@@ -68,12 +70,14 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
         this.methods = seen.getMethods().stream().map(this::view).collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private Set<Annotation> withoutInterceptors(Set<Annotation> all) {
-        return all.stream().filter(a -> !intercepts(a.annotationType())).collect(Collectors.toSet());
+    private static Set<Annotation> withoutInterceptors(Annotated element, BeanManager container) {
+        return element.getAnnotations().stream()
+                .filter(a -> !intercepts(a.annotationType(), container))
+                .collect(Collectors.toSet());
     }
 
     /** A stereotype may carry bindings, and a plain instance needs none. */
-    private boolean intercepts(Class<? extends Annotation> type) {
+    private static boolean intercepts(Class<? extends Annotation> type, BeanManager container) {
         return type == Interceptors.class
                 || type == ExcludeClassInterceptors.class
                 || container.isInterceptorBinding(type)
@@ -145,8 +149,8 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
     }
 
     private <X> AnnotatedMethod<X> view(AnnotatedMethod<X> method) {
-        boolean bound = method.getAnnotations().stream().anyMatch(a -> intercepts(a.annotationType()));
-        return bound ? new Bare<>(method, withoutInterceptors(method.getAnnotations())) : method;
+        boolean bound = method.getAnnotations().stream().anyMatch(a -> intercepts(a.annotationType(), container));
+        return bound ? new Bare<>(method, withoutInterceptors(method, container)) : method;
     }
 
     /** The replicated class whose facade the container would inject here; null for everything else. */
@@ -190,73 +194,22 @@ final class UninterceptedType<T> implements AnnotatedType<T> {
     }
 
     @Override
-    public Type getBaseType() {
-        return seen.getBaseType();
-    }
-
-    @Override
     public Set<Type> getTypeClosure() {
         return seen.getTypeClosure();
     }
 
-    @Override
-    public <A extends Annotation> @Nullable A getAnnotation(Class<A> type) {
-        return find(annotations, type);
-    }
-
-    @Override
-    public <A extends Annotation> Set<A> getAnnotations(Class<A> type) {
-        return findAll(annotations, type);
-    }
-
-    @Override
-    public Set<Annotation> getAnnotations() {
-        return annotations;
-    }
-
-    @Override
-    public boolean isAnnotationPresent(Class<? extends Annotation> type) {
-        return find(annotations, type) != null;
-    }
-
-    private static <A extends Annotation> @Nullable A find(Set<Annotation> all, Class<A> type) {
-        return all.stream().filter(type::isInstance).map(type::cast).findFirst().orElse(null);
-    }
-
-    private static <A extends Annotation> Set<A> findAll(Set<Annotation> all, Class<A> type) {
-        return all.stream().filter(type::isInstance).map(type::cast).collect(Collectors.toSet());
-    }
-
     /** A method without its interceptor bindings. */
-    private record Bare<X>(AnnotatedMethod<X> method, Set<Annotation> annotations) implements AnnotatedMethod<X> {
-        @Override
-        public Type getBaseType() {
-            return method.getBaseType();
+    private static final class Bare<X> extends AnnotatedView implements AnnotatedMethod<X> {
+        private final AnnotatedMethod<X> method;
+
+        Bare(AnnotatedMethod<X> method, Set<Annotation> annotations) {
+            super(method.getBaseType(), annotations);
+            this.method = method;
         }
 
         @Override
         public Set<Type> getTypeClosure() {
             return method.getTypeClosure();
-        }
-
-        @Override
-        public <A extends Annotation> @Nullable A getAnnotation(Class<A> type) {
-            return find(annotations, type);
-        }
-
-        @Override
-        public <A extends Annotation> Set<A> getAnnotations(Class<A> type) {
-            return findAll(annotations, type);
-        }
-
-        @Override
-        public Set<Annotation> getAnnotations() {
-            return annotations;
-        }
-
-        @Override
-        public boolean isAnnotationPresent(Class<? extends Annotation> type) {
-            return find(annotations, type) != null;
         }
 
         @Override

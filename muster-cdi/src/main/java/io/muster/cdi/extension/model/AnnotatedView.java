@@ -1,4 +1,4 @@
-package io.muster.cdi.extension.lite;
+package io.muster.cdi.extension.model;
 
 import jakarta.enterprise.inject.spi.Annotated;
 import java.lang.annotation.Annotation;
@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A class, member or parameter with the annotations that reflection finds on it. */
-class ReflectedElement implements Annotated {
+/** A class, member or parameter with a given set of annotations. */
+public class AnnotatedView implements Annotated {
     private final Type type;
     private final Set<Annotation> annotations;
 
-    ReflectedElement(Type type, Collection<Annotation> annotations) {
+    protected AnnotatedView(Type type, Collection<Annotation> annotations) {
         this.type = type;
         this.annotations = new LinkedHashSet<>(annotations);
     }

@@ -1,0 +1,202 @@
+package io.muster.cdi.extension.replica;
+
+import io.muster.ApplyContext;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.LiveState;
+import io.muster.codec.Losses;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.ObjectState;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.release.ApplicationCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongBiFunction;
+
+/**
+ * The state of all replicated beans of one group, with its snapshot and its digest. It is changed under the group's
+ * exclusive lock.
+ *
+ * <pre>
+ * state = int form, int log time in ms, str "", int count, (str command), ...
+ *         [str "@Migrate", int count, (str bean name, int highest migration), ...]
+ *         (str bean name, state of the bean), ... nil
+ * </pre>
+ *
+ * <p>The encoding is MessagePack; see {@link BeanState}. The state lists every command that was ever applied. A build
+ * that lacks one of them is older and could drop state, so it refuses the snapshot. A switch to another release clears
+ * the list, because no command before it is applied again.
+ */
+final class GroupState {
+    /** The version of the state's encoding. The oldest encoding has the log time in its place. */
+    private static final int FORM = 2;
+    /** The marker before the list of commands. It cannot be the name of a bean. */
+    private static final String COMMANDS = "";
+
+    private final CommandTable table;
+    private final List<ReplicatedBean<?>> beans;
+    private final ReplicaInstances plain;
+    private final Migrations migrations;
+    /** The state of each bean, by bean name. */
+    private final SortedMap<String, BeanState> states = new TreeMap<>();
+    /** Names of all commands that were ever applied, by number. */
+    private final Map<Integer, String> applied = new ConcurrentHashMap<>();
+
+    private Instant lastTime = Instant.EPOCH;
+    /** Whether the state that is being loaded is another release's. */
+    private boolean adopting;
+
+    GroupState(Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
+        this.table = table;
+        this.beans = beans;
+        this.plain = plain;
+        this.migrations = new Migrations(node, beans, plain);
+        beans.forEach(bean -> states.put(bean.name(), BeanState.of(bean, plain.of(bean))));
+    }
+
+    Instant lastTime() {
+        return lastTime;
+    }
+
+    void advanceTo(Instant time) {
+        lastTime = time;
+    }
+
+    void addApplied(int number, String command) {
+        applied.putIfAbsent(number, command);
+    }
+
+    boolean hasApplied(int number) {
+        return applied.containsKey(number);
+    }
+
+    Rollback newRollback() {
+        return new Rollback(plain, states);
+    }
+
+    void write(Packer out) {
+        out.integer(FORM);
+        out.integer(lastTime.toEpochMilli());
+        out.string(COMMANDS);
+        out.integer(applied.size());
+        applied.values().stream().sorted().forEach(out::string);
+        migrations.write(out);
+        LiveState.Survey survey = LiveState.forSnapshot(
+                states.values().stream().map(BeanState::fields).toList());
+        states.forEach((name, state) -> {
+            out.string(name);
+            state.write(out, survey);
+        });
+        out.nil();
+    }
+
+    void load(InputStream from) {
+        Unpacker in = new Unpacker(from);
+        // An application without replicated beans saves no bytes for its default group.
+        boolean empty = in.isAtEnd();
+        long form = empty ? FORM : in.integer();
+        if (form != FORM) {
+            throw new IllegalStateException("it has the form " + form + ", this version of muster-cdi reads " + FORM
+                    + ". Deploy the version that wrote it");
+        }
+        lastTime = Instant.ofEpochMilli(empty ? 0 : in.integer());
+        // a bean that did not exist then begins empty
+        states.values().forEach(BeanState::reset);
+        beans.forEach(plain::resetCaches);
+        applied.clear();
+        migrations.reset();
+        while (!empty && !in.nil()) {
+            String name = in.string();
+            BeanState state = states.get(name);
+            if (name.equals(COMMANDS)) {
+                readCommands(in);
+                continue;
+            }
+            if (name.equals(Migrations.MARKER)) {
+                migrations.read(in);
+                continue;
+            }
+            if (state == null && adopting) {
+                BeanState.skip(in, name);
+                continue;
+            }
+            if (state == null) {
+                throw new IllegalStateException("it contains a bean " + name
+                        + ", which this build does not have. Deploy the"
+                        + " build that wrote it, or annotate the class that replaces it with @Replicated(\"" + name
+                        + "\")");
+            }
+            state.read(in);
+        }
+        in.finish();
+        if (!adopting) {
+            states.values().forEach(state -> state.checkNotMoved(states.values()));
+        }
+    }
+
+    private void readCommands(Unpacker in) {
+        Set<Integer> known = table.numbers();
+        long count = in.integer();
+        for (long i = 0; i < count; i++) {
+            String name = in.string();
+            int number = table.number(name);
+            if (adopting || (!known.contains(number) && table.isDropped(name))) {
+                continue;
+            }
+            if (!known.contains(number)) {
+                int dot = name.indexOf('.');
+                throw new IllegalStateException("it contains changes made by " + name + ", "
+                        + table.unknown(name.substring(0, dot), name.substring(dot + 1))
+                        + ". If the write was removed on purpose, add @Dropped(\"" + name.substring(dot + 1)
+                        + "\") to its bean");
+            }
+            applied.put(number, name);
+        }
+    }
+
+    /** Loads the state of another release, and migrates it. Returns the stored values that have no place. */
+    List<String> adopt(ApplicationCode.Load load, ApplyContext context) throws IOException {
+        adopting = true;
+        try (Losses losses = Losses.tolerate()) {
+            load.run();
+            migrations.run(context);
+            return losses.names();
+        } finally {
+            adopting = false;
+        }
+    }
+
+    long digest(ToLongBiFunction<ObjectState, Object> ofBean) {
+        long sum = 0;
+        for (ReplicatedBean<?> bean : beans) {
+            sum = sum * 0x9e3779b97f4a7c15L + digest(bean, ofBean);
+        }
+        return sum;
+    }
+
+    SortedMap<String, Long> digests() {
+        SortedMap<String, Long> byBean = new TreeMap<>();
+        for (ReplicatedBean<?> bean : beans) {
+            byBean.put(bean.name(), digest(bean, ObjectState::digest));
+        }
+        return byBean;
+    }
+
+    private long digest(ReplicatedBean<?> bean, ToLongBiFunction<ObjectState, Object> ofBean) {
+        Objects.requireNonNull(states.get(bean.name())).fields().inspect();
+        try {
+            return ofBean.applyAsLong(bean.state(), plain.of(bean));
+        } catch (NotEncodableException e) {
+            // A value that cannot be encoded, such as a cycle, exists on every replica and must not halt one.
+            return e.path().hashCode();
+        }
+    }
+}
