@@ -108,7 +108,9 @@
     <allow pkg="io.muster.(spi|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
-  <subpackage name="bytecode"/>
+  <subpackage name="bytecode">
+    <allow pkg="io.muster.bytecode"/>
+  </subpackage>
   <subpackage name="status">
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
@@ -240,7 +242,8 @@
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|bytecode|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
@@ -267,7 +270,8 @@
     <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|bytecode|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->
     <disallow pkg="io.muster.cdi.service"/>

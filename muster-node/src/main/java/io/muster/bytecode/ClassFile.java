@@ -76,6 +76,7 @@ public final class ClassFile {
             return name + descriptor;
         }
 
+        /** Returns whether this is a call, or a reference to a method. */
         public boolean isCall() {
             return opcode != PUTFIELD && opcode != NEW;
         }
@@ -95,6 +96,7 @@ public final class ClassFile {
     public record Descriptor(List<String> parameters, String result) {
         public static final String OBJECT = "Ljava/lang/Object;";
 
+        /** Parses the descriptor of a method. */
         public static Descriptor of(String text) {
             List<String> parameters = new ArrayList<>();
             int at = 1;
@@ -119,6 +121,7 @@ public final class ClassFile {
             };
         }
 
+        /** Returns whether a descriptor is that of a class or an array. */
         public static boolean isReference(String type) {
             return type.length() > 1;
         }

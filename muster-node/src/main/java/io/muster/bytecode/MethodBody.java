@@ -44,10 +44,12 @@ public final class MethodBody {
      * @param caught the internal name of the caught class; empty for a {@code finally} block, which throws again
      */
     public record Handler(int start, int end, int target, String caught) {
+        /** Returns whether this is a {@code catch} clause. */
         public boolean catches() {
             return !caught.isEmpty();
         }
 
+        /** Returns whether this handles the exceptions of an instruction. */
         public boolean covers(int index) {
             return start <= index && index < end;
         }
@@ -60,14 +62,17 @@ public final class MethodBody {
         this.uses = uses;
     }
 
+    /** Returns the number of variable slots. */
     public int locals() {
         return locals;
     }
 
+    /** Returns the instructions in the order of the file. */
     public List<Instruction> instructions() {
         return instructions;
     }
 
+    /** Returns the handlers in the order in which the JVM tries them. */
     public List<Handler> handlers() {
         return handlers;
     }

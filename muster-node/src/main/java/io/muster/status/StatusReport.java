@@ -1,6 +1,6 @@
 package io.muster.status;
 
-import io.muster.Administration.ReleaseStatus;
+import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.json.Json;
@@ -31,7 +31,7 @@ public record StatusReport(ClusterStatus status) {
     }
 
     /** Returns the fields of {@code /muster/status} in a container. */
-    public Map<String, @Nullable Object> summary(Optional<ReleaseStatus> release) {
+    public Map<String, @Nullable Object> summary(Optional<Administration.ReleaseStatus> release) {
         Map<String, @Nullable Object> all = components();
         all.put("members", status.members().stream().map(StatusReport::summary).toList());
         all.put("failuresTolerated", status.failuresTolerated());
@@ -52,7 +52,7 @@ public record StatusReport(ClusterStatus status) {
     }
 
     /** Leaves out the texts of problems, which the warning has without paths. */
-    private static Map<String, @Nullable Object> summary(ReleaseStatus release) {
+    private static Map<String, @Nullable Object> summary(Administration.ReleaseStatus release) {
         Map<String, @Nullable Object> all = Json.fields(release);
         all.put(
                 "nodes",
@@ -68,7 +68,7 @@ public record StatusReport(ClusterStatus status) {
         return selected;
     }
 
-    /** Returns the data of a health check in a container. A value is a string, a number or a boolean; null if absent. */
+    /** Returns the data of a health check in a container: strings, numbers, booleans, and null for no value. */
     public Map<String, @Nullable Object> healthData() {
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("node", status.nodeId());
@@ -93,7 +93,7 @@ public record StatusReport(ClusterStatus status) {
     }
 
     /** Returns this node's release and the progress of a switch, in the form of {@link #healthData}. */
-    public Map<String, @Nullable Object> releaseData(ReleaseStatus release) {
+    public Map<String, @Nullable Object> releaseData(Administration.ReleaseStatus release) {
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         release.nodes().stream()
                 .filter(node -> node.id().equals(status.nodeId()))

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * this interface, so it has no type that only one kind of container knows.
  */
 public interface Addon {
-    /** Returns a new instance, for one application. The implementation is found by name, so that no import is needed. */
+    /** Returns a new instance for one application. It finds the class by name, so that no import is needed. */
     static Addon create() {
         try {
             return Class.forName("io.muster.cdi.service.addon.ServiceAddon")

@@ -110,7 +110,8 @@ final class CodeCheck {
                 "fire.*",
                 1601,
                 "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
-                        + " every restart. Use ApplyContext.publish(event), which reaches the same observers after the write");
+                        + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
+                        + " after the write");
     }
 
     /** Warns, on a client, of the writes that publish events. */

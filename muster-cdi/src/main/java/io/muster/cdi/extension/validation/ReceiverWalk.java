@@ -145,11 +145,9 @@ public final class ReceiverWalk {
         for (MethodBody.Instruction instruction : body.instructions()) {
             ClassFile.Use use = instruction.use();
             if (instruction.opcode() == opcode && use != null) {
-                Class<?> owner = Classes.load(use.owner(), type).orElse(null);
                 // Only getFields has the constants that a class inherits from interfaces.
-                Stream.concat(
-                                Members.fields(owner),
-                                Stream.ofNullable(owner).map(Class::getFields).flatMap(Stream::of))
+                Classes.load(use.owner(), type).stream()
+                        .flatMap(owner -> Stream.concat(Members.fields(owner), Stream.of(owner.getFields())))
                         .filter(field -> field.getName().equals(use.name()))
                         .findFirst()
                         .ifPresent(read::add);

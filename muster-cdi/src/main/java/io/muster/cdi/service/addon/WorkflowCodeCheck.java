@@ -9,6 +9,7 @@ import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.CallChain;
+import io.muster.cdi.extension.validation.InjectedBeans;
 import io.muster.cdi.extension.validation.Nondeterminism;
 import io.muster.cdi.extension.validation.ReceiverWalk;
 import io.muster.service.workflow.WorkflowCode;

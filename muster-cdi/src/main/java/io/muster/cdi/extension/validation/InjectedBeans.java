@@ -1,4 +1,4 @@
-package io.muster.cdi.service.addon;
+package io.muster.cdi.extension.validation;
 
 import io.muster.codec.TypeVariables;
 import jakarta.annotation.Priority;
@@ -24,11 +24,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Asks the container which bean classes a field of a bean can refer to. */
-final class InjectedBeans {
+public final class InjectedBeans {
     private final BeanContainer container;
     private final List<Class<?>> selectedByArchive;
 
-    InjectedBeans(BeanContainer container, Collection<Class<?>> enabled) {
+    public InjectedBeans(BeanContainer container, Collection<Class<?>> enabled) {
         this.container = container;
         this.selectedByArchive = enabled.stream()
                 .filter(type ->
@@ -37,7 +37,7 @@ final class InjectedBeans {
     }
 
     /** Returns the classes that are injected into a field, or into parameters that the bean can assign to it. */
-    List<Class<?>> of(Class<?> bean, Field field) {
+    public List<Class<?>> of(Class<?> bean, Field field) {
         TypeVariables variables = new TypeVariables(bean);
         Type type = variables.resolve(field.getGenericType());
         if (field.isAnnotationPresent(Inject.class) || qualifiers(field.getAnnotations(), "").length > 0) {
