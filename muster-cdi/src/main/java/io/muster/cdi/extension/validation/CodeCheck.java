@@ -105,35 +105,35 @@ final class CodeCheck {
      * which are then part of the logged command.
      */
     void firedEvents() {
-        warnOfCalls(
-                Event.class,
-                "fire.*",
-                1601,
-                "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
-                        + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
-                        + " after the write");
+        for (Method write : writesCalling(Event.class, "fire.*")) {
+            problems.warning(
+                    1601,
+                    table.where(write),
+                    "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
+                            + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
+                            + " after the write");
+        }
     }
 
     /** Warns, on a client, of the writes that publish events. */
     void publishedEvents() {
-        warnOfCalls(
-                ApplyContext.class,
-                "publish",
-                1608,
-                "publishes events, which only the observers on members get. On a client, observe EventsMissed"
-                        + " and read the bean again");
+        for (Method write : writesCalling(ApplyContext.class, "publish")) {
+            problems.warning(
+                    1608,
+                    table.where(write),
+                    "publishes events, which only the observers on members get. On a client, observe EventsMissed"
+                            + " and read the bean again");
+        }
     }
 
-    /** Warns of each write that reaches a method of a type whose name matches a pattern. */
-    private void warnOfCalls(Class<?> type, String methods, int problem, String text) {
-        for (Method write : table.writes().values()) {
-            if (walk.from(write, javaClass, call -> true).steps().stream()
-                    .anyMatch(step -> step.use().isCall()
-                            && step.type() == type
-                            && step.use().name().matches(methods))) {
-                problems.warning(problem, table.where(write), text);
-            }
-        }
+    /** Returns the writes that reach a method of a type whose name matches a pattern. */
+    private List<Method> writesCalling(Class<?> type, String methods) {
+        return table.writes().values().stream()
+                .filter(write -> walk.from(write, javaClass, call -> true).steps().stream()
+                        .anyMatch(step -> step.use().isCall()
+                                && step.type() == type
+                                && step.use().name().matches(methods)))
+                .toList();
     }
 
     /**
