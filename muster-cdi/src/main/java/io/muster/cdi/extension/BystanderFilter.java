@@ -1,5 +1,6 @@
 package io.muster.cdi.extension;
 
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.enterprise.inject.Vetoed;
@@ -18,11 +19,7 @@ final class BystanderFilter {
                 || Modifier.isAbstract(javaClass.getModifiers())) {
             return false;
         }
-        for (Class<?> at = javaClass.getSuperclass(); at != null; at = at.getSuperclass()) {
-            if (Stereotypes.isReplicated(at)) {
-                return true;
-            }
-        }
-        return WriteAnnotations.hasWriteMethod(type);
+        return Members.hierarchy(javaClass.getSuperclass()).anyMatch(Stereotypes::isReplicated)
+                || WriteAnnotations.hasWriteMethod(type);
     }
 }

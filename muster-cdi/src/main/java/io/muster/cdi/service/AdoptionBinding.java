@@ -99,7 +99,7 @@ public final class AdoptionBinding implements ServiceBinding {
             return;
         }
         for (Method method : methods) {
-            beans.container().createInstance().select(AdoptedLocks.class).get().campaign(services, method);
+            beans.get(AdoptedLocks.class).campaign(services, method);
         }
     }
 }

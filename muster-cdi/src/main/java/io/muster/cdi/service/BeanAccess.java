@@ -1,12 +1,12 @@
 package io.muster.cdi.service;
 
+import io.muster.cdi.extension.model.Members;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -47,6 +47,11 @@ public final class BeanAccess {
         return container;
     }
 
+    /** Returns an instance of one of Muster's own beans. */
+    <B> B get(Class<B> type) {
+        return container.createInstance().select(type).get();
+    }
+
     /** Returns the bean that a class declares, whatever its qualifiers. */
     @SuppressWarnings("unchecked") // the bean's class is the requested one
     public <B> Bean<B> find(Class<B> type) {
@@ -76,6 +81,11 @@ public final class BeanAccess {
         });
     }
 
+    /** Calls an accessible method of a bean, as {@link #use} runs code. */
+    <B> @Nullable Object call(Bean<B> bean, Method method, @Nullable Object... arguments) throws Exception {
+        return this.<B, @Nullable Object>use(bean, target -> Members.invoke(method, target, arguments));
+    }
+
     /** Runs code in a request context. */
     public <R extends @Nullable Object> R inRequest(Callable<R> code) throws Exception {
         Control pooled = idle.poll();
@@ -97,18 +107,5 @@ public final class BeanAccess {
         CreationalContext<?> creation = container.createCreationalContext(requestControl);
         Object request = container.getReference(requestControl, RequestContextController.class, creation);
         return new Control((RequestContextController) request, creation);
-    }
-
-    /** Calls an accessible method, and throws what it throws. */
-    public static @Nullable Object invoke(Method method, Object target, @Nullable Object... arguments)
-            throws Exception {
-        try {
-            return method.invoke(target, arguments);
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof Exception failure ? failure : e;
-        }
     }
 }

@@ -1,13 +1,14 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.ReadOnly;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.service.Service;
+import io.muster.service.Services;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.CollectionTypes;
 import io.muster.service.internal.Names;
 import jakarta.inject.Named;
 import jakarta.inject.Qualifier;
-import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ final class CollectionBinding implements ServiceBinding {
         if (!collection || ownProducer) {
             return;
         }
-        String name = readOnly != null ? readOnly.value() : nameOf(named, site);
+        String name = readOnly != null ? readOnly.value() : site.name();
         if (name.isEmpty() && readOnly == null) {
             inspection
                     .problems()
@@ -76,24 +77,17 @@ final class CollectionBinding implements ServiceBinding {
         }
     }
 
-    private static String nameOf(@Nullable Named named, InjectionSite site) {
-        if (named == null) {
-            return "";
-        }
-        return named.value().isEmpty() && site.element() instanceof Field field ? field.getName() : named.value();
-    }
-
     @Override
-    public List<NamedBean> namedBeans() {
-        List<NamedBean> beans = new ArrayList<>();
+    public List<Addon.Named> namedBeans(Services services) {
+        List<Addon.Named> beans = new ArrayList<>();
         byName.forEach((name, site) -> {
             Type type = site.type();
             if (writable.contains(name)) {
-                beans.add(new NamedBean(
-                        type, name, services -> services.collections().of(name, type)));
+                beans.add(new Addon.Named(
+                        type, name, false, () -> services.collections().of(name, type)));
             }
             if (readable.contains(name)) {
-                beans.add(new NamedBean(type, name, true, services -> services.collections()
+                beans.add(new Addon.Named(type, name, true, () -> services.collections()
                         .of(name, type)
                         .readOnly()));
             }

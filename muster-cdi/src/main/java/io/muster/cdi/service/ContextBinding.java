@@ -8,11 +8,6 @@ final class ContextBinding implements ServiceBinding {
     @Override
     public void prepare(Services services, BeanAccess beans) {
         services.useContextScope(beans::inRequest);
-        beans.container()
-                .createInstance()
-                .select(ContextCarriers.class)
-                .get()
-                .all
-                .forEach(services::addContextCarrier);
+        beans.get(ApplicationBeans.class).carriers.forEach(services::addContextCarrier);
     }
 }

@@ -33,7 +33,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -97,7 +96,7 @@ final class EntityBinding implements ServiceBinding {
     }
 
     private static List<Class<?>> apis(Class<?> bean) {
-        return Stream.<Class<?>>iterate(bean, Objects::nonNull, Class::getSuperclass)
+        return Members.hierarchy(bean)
                 .<Class<?>>flatMap(owner -> Stream.of(owner.getInterfaces()))
                 .filter(EntityModel::isApi)
                 .distinct()
@@ -170,9 +169,7 @@ final class EntityBinding implements ServiceBinding {
         for (Class<?> member : members) {
             if (declared.getDeclaringClass().isAssignableFrom(member)) {
                 Method implemented = Members.methods(member).stream()
-                        .filter(method -> method.getName().equals(declared.getName())
-                                && Inspection.parameters(member, method)
-                                        .equals(Inspection.parameters(member, declared)))
+                        .filter(method -> Inspection.sameSignature(member, method, declared))
                         .findFirst()
                         .orElse(declared);
                 SqlBinding.check(member, implemented, 1649, inspection);
@@ -233,11 +230,7 @@ final class EntityBinding implements ServiceBinding {
     public void prepare(Services services, BeanAccess access) {
         objects.use(access);
         for (Found found : types.values()) {
-            ShardGroupResolver resolver = access.container()
-                    .createInstance()
-                    .select(ShardGroupResolvers.class)
-                    .get()
-                    .single();
+            ShardGroupResolver resolver = access.get(ApplicationBeans.class).resolver();
             services.entities()
                     .register(found.type().toBuilder()
                             .shardGroupResolver(resolver)

@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.ReadOnly;
+import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Members;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -8,7 +9,6 @@ import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import jakarta.inject.Provider;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
@@ -36,13 +36,18 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
 
     /** Returns the class of the type, or {@code Object} for a variable or an array of one. */
     public Class<?> rawType() {
-        return raw(type);
-    }
-
-    private static Class<?> raw(Type type) {
         return (type instanceof ParameterizedType generic ? generic.getRawType() : type) instanceof Class<?> plain
                 ? plain
                 : Object.class;
+    }
+
+    /** Returns the value of {@code @Named}, which defaults to the name of a field. It is empty if there is none. */
+    String name() {
+        Named named = element.getAnnotation(Named.class);
+        if (named == null) {
+            return "";
+        }
+        return named.value().isEmpty() && element instanceof Field field ? field.getName() : named.value();
     }
 
     static List<InjectionSite> of(Class<?> type) {
@@ -50,7 +55,10 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
         for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
             for (Field field : Members.declared(owner::getDeclaredFields)) {
                 if (injected(field)) {
-                    sites.add(site(field.getGenericType(), field, owner.getSimpleName() + "." + field.getName()));
+                    sites.add(new InjectionSite(
+                            Injections.element(field.getGenericType()),
+                            field,
+                            owner.getSimpleName() + "." + field.getName()));
                 }
             }
             List<Executable> callables = new ArrayList<>(Members.declared(owner::getDeclaredMethods));
@@ -58,8 +66,10 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
             for (Executable callable : callables) {
                 String place = owner.getSimpleName() + (callable instanceof Method ? "." + callable.getName() : "");
                 for (Parameter parameter : injected(callable)) {
-                    sites.add(
-                            site(parameter.getParameterizedType(), parameter, place + "(" + parameter.getName() + ")"));
+                    sites.add(new InjectionSite(
+                            Injections.element(parameter.getParameterizedType()),
+                            parameter,
+                            place + "(" + parameter.getName() + ")"));
                 }
             }
         }
@@ -87,12 +97,5 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
 
     private static boolean marked(AnnotatedElement element) {
         return CALLED_BY_CONTAINER.stream().anyMatch(element::isAnnotationPresent);
-    }
-
-    private static InjectionSite site(Type declared, AnnotatedElement element, String where) {
-        Type type = declared instanceof ParameterizedType generic && Provider.class.isAssignableFrom(raw(generic))
-                ? generic.getActualTypeArguments()[0]
-                : declared;
-        return new InjectionSite(type, element, where);
     }
 }

@@ -81,4 +81,9 @@ public final class Inspection {
                 .<Class<?>>map(TypeVariables::erasure)
                 .toList();
     }
+
+    /** An override of {@code save(T)} has other parameter classes, so the types are resolved first. */
+    static boolean sameSignature(Class<?> bean, Method one, Method other) {
+        return one.getName().equals(other.getName()) && parameters(bean, one).equals(parameters(bean, other));
+    }
 }

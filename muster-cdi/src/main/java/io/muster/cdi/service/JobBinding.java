@@ -12,7 +12,6 @@ import io.muster.service.job.Jobs;
 import io.muster.service.job.StoredSchedules;
 import io.muster.service.job.internal.JobClient;
 import io.muster.service.queue.Queues;
-import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import jakarta.enterprise.inject.spi.Bean;
 import java.lang.reflect.Method;
@@ -111,18 +110,14 @@ final class JobBinding implements ServiceBinding {
     public void prepare(Services services, BeanAccess beans) {
         for (Found found : jobs) {
             found.method().setAccessible(true);
+            Bean<?> bean = beans.find(found.bean());
             ((JobClient) services.jobs())
                     .declare(
                             found.bean(),
                             found.method(),
                             found.options(),
                             found.keyWindow(),
-                            body(beans.find(found.bean()), found.method(), beans));
+                            arguments -> beans.call(bean, found.method(), arguments));
         }
-    }
-
-    private static <B> ActivityType.Body body(Bean<B> bean, Method method, BeanAccess beans) {
-        return arguments ->
-                beans.<B, @Nullable Object>use(bean, target -> BeanAccess.invoke(method, target, arguments));
     }
 }

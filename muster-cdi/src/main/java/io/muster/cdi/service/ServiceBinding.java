@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.cdi.extension.model.Addon;
 import io.muster.service.Services;
 import io.muster.spi.CommandHandler;
 import java.util.List;
@@ -17,7 +18,7 @@ public interface ServiceBinding {
     default void finish(Inspection inspection) {}
 
     /** Returns the beans that the container's extension must add for the inspected injection points. */
-    default List<NamedBean> namedBeans() {
+    default List<Addon.Named> namedBeans(Services services) {
         return List.of();
     }
 

@@ -55,18 +55,12 @@ public final class ServiceDeployment implements Addon.Deployed {
     public static List<Class<?>> beans() {
         return List.of(
                 ServiceRuntime.class,
-                CollectionProducers.class,
-                TopicProducers.class,
-                TaskProducers.class,
-                EntityProducers.class,
+                ServiceProducers.class,
                 AdoptionInterceptor.class,
                 AdoptedLocks.class,
-                WorkflowProducers.class,
-                OutboxProducers.class,
                 ActivityInterceptor.class,
                 ActivityMethods.class,
-                ContextCarriers.class,
-                ShardGroupResolvers.class);
+                ApplicationBeans.class);
     }
 
     /**
@@ -96,13 +90,13 @@ public final class ServiceDeployment implements Addon.Deployed {
             }
         }
         bindings.forEach(binding -> binding.finish(inspection));
+        ServiceDeployment deployment = new ServiceDeployment(bindings, Services.prepare(config, inspection.enabled()));
         Set<String> names = new HashSet<>();
-        bindings.stream()
-                .flatMap(binding -> binding.namedBeans().stream())
+        deployment.namedBeans().stream()
                 .filter(bean -> !bean.readOnly() && !names.add(bean.name()))
                 .forEach(bean -> problems.error(
                         1635, "@Named(\"" + bean.name() + "\")", "names both a collection and a topic. Use two names"));
-        return new ServiceDeployment(bindings, Services.prepare(config, inspection.enabled()));
+        return deployment;
     }
 
     private static List<Class<?>> sorted(Collection<Class<?>> classes) {
@@ -136,9 +130,7 @@ public final class ServiceDeployment implements Addon.Deployed {
     @Override
     public List<Addon.Named> namedBeans() {
         return bindings.stream()
-                .flatMap(binding -> binding.namedBeans().stream())
-                .map(bean -> new Addon.Named(bean.type(), bean.name(), bean.readOnly(), () -> bean.create()
-                        .apply(services)))
+                .flatMap(binding -> binding.namedBeans(services).stream())
                 .toList();
     }
 

@@ -193,13 +193,10 @@ final class TaskBinding implements ServiceBinding {
                     .register(
                             name,
                             scheduled.schedule(),
-                            run -> beans.use(bean, target -> {
-                                BeanAccess.invoke(
-                                        method,
-                                        target,
-                                        method.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
-                                return true;
-                            }));
+                            run -> beans.call(
+                                    bean,
+                                    method,
+                                    method.getParameterCount() == 0 ? new Object[0] : new Object[] {run}));
         });
     }
 }

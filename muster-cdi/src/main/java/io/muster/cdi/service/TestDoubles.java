@@ -197,14 +197,12 @@ final class TestDoubles {
             @Nullable Object[] arguments = given == null ? new Object[0] : given;
             method.trySetAccessible();
             for (Declared each : ActivityType.journaled() ? offered : List.<Declared>of()) {
-                if (each.method().getName().equals(method.getName())
-                        && Inspection.parameters(each.bean(), each.method())
-                                .equals(Inspection.parameters(each.bean(), method))) {
+                if (Inspection.sameSignature(each.bean(), each.method(), method)) {
                     targets.put(each.activity(), new Target(target, method, own));
                     return each.activity().call(arguments);
                 }
             }
-            return BeanAccess.invoke(method, target, arguments);
+            return Members.invoke(method, target, arguments);
         });
     }
 }

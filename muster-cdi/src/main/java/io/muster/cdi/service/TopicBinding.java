@@ -4,6 +4,7 @@ import io.muster.Member;
 import io.muster.MusterConfig;
 import io.muster.cdi.ChangeStream;
 import io.muster.cdi.TopicConsumer;
+import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.service.Service;
@@ -22,7 +23,6 @@ import io.muster.spi.CommandHandler;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.inject.Named;
 import jakarta.inject.Qualifier;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -78,10 +78,7 @@ final class TopicBinding implements ServiceBinding {
         if (!topic || ownProducer) {
             return;
         }
-        Named named = site.element().getAnnotation(Named.class);
-        String name = named == null
-                ? ""
-                : named.value().isEmpty() && site.element() instanceof Field field ? field.getName() : named.value();
+        String name = site.name();
         check(site.where(), inspection, () -> {
             if (name.isEmpty()) {
                 throw new IllegalArgumentException("does not say which topic it wants. Add @Named(\"...\")");
@@ -195,12 +192,13 @@ final class TopicBinding implements ServiceBinding {
     }
 
     @Override
-    public List<NamedBean> namedBeans() {
-        List<NamedBean> beans = new ArrayList<>();
-        injected.forEach((name, site) -> beans.add(new NamedBean(
+    public List<Addon.Named> namedBeans(Services services) {
+        List<Addon.Named> beans = new ArrayList<>();
+        injected.forEach((name, site) -> beans.add(new Addon.Named(
                 site.type(),
                 name,
-                services -> site.rawType() == DurableTopic.class
+                false,
+                () -> site.rawType() == DurableTopic.class
                         ? services.topics().durable(name, argument(site.type()))
                         : services.topics().transientTopic(name, argument(site.type())))));
         return beans;
@@ -245,10 +243,7 @@ final class TopicBinding implements ServiceBinding {
         for (Consumer consumer : consumers) {
             Bean<?> bean = beans.find(consumer.bean);
             consumer.method.setAccessible(true);
-            MessageHandler<Object> handler = message -> beans.use(bean, target -> {
-                BeanAccess.invoke(consumer.method, target, message);
-                return true;
-            });
+            MessageHandler<Object> handler = message -> beans.call(bean, consumer.method, message);
             if (consumer.key.durable) {
                 var unused = services.topics()
                         .durable(consumer.key.topic, consumer.type)

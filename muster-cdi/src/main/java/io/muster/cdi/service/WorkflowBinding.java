@@ -116,21 +116,15 @@ final class WorkflowBinding implements ServiceBinding {
     private static boolean overrides(Class<?> bean, Method method, Method inherited) {
         return method.getDeclaringClass() != inherited.getDeclaringClass()
                 && inherited.getDeclaringClass().isAssignableFrom(method.getDeclaringClass())
-                && sameSignature(bean, method, inherited);
-    }
-
-    /** An override of {@code save(T)} has other parameter classes, so the types are resolved first. */
-    private static boolean sameSignature(Class<?> bean, Method one, Method other) {
-        return one.getName().equals(other.getName())
-                && Inspection.parameters(bean, one).equals(Inspection.parameters(bean, other));
+                && Inspection.sameSignature(bean, method, inherited);
     }
 
     private static boolean declaredAbove(Class<?> bean, Class<?> type, Method method) {
         return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
                 .filter(parent -> parent != Object.class)
                 .anyMatch(parent -> Members.declared(parent::getDeclaredMethods).stream()
-                                .anyMatch(other ->
-                                        other.isAnnotationPresent(Activity.class) && sameSignature(bean, other, method))
+                                .anyMatch(other -> other.isAnnotationPresent(Activity.class)
+                                        && Inspection.sameSignature(bean, other, method))
                         || declaredAbove(bean, parent, method));
     }
 
@@ -210,8 +204,7 @@ final class WorkflowBinding implements ServiceBinding {
         WorkflowCatalog catalog = (WorkflowCatalog) services.workflowRegistry();
         catalog.hold(true);
         catalog.addImplementations(implementations(beans));
-        ActivityMethods methods =
-                beans.container().createInstance().select(ActivityMethods.class).get();
+        ActivityMethods methods = beans.get(ActivityMethods.class);
         TestDoubles doubles = TestDoubles.enabled(services.node().config()) ? new TestDoubles(beans.container()) : null;
         DatabaseProbe database = new DatabaseProbe(services.unwrap(Database.class));
         for (Found found : activities) {
@@ -244,9 +237,8 @@ final class WorkflowBinding implements ServiceBinding {
     }
 
     private static ActivityType.Body body(Found found, BeanAccess beans) {
-        Bean<Object> bean = erased(beans.find(found.bean()));
-        return arguments -> beans.<Object, @Nullable Object>use(
-                bean, target -> BeanAccess.invoke(found.method(), target, arguments));
+        Bean<?> bean = beans.find(found.bean());
+        return arguments -> beans.call(bean, found.method(), arguments);
     }
 
     /** The code of an activity in a test. Its bean may be absent, because a test double stands in for it. */
@@ -265,7 +257,7 @@ final class WorkflowBinding implements ServiceBinding {
                 return body(found, beans).call(arguments);
             }
             return beans.<@Nullable Object>inRequest(
-                    () -> BeanAccess.invoke(standIn.method(), standIn.object(), arguments));
+                    () -> Members.invoke(standIn.method(), standIn.object(), arguments));
         }
 
         /** A spy or a fake may run SQL, so a test double still gets a database that answers. */
@@ -293,11 +285,6 @@ final class WorkflowBinding implements ServiceBinding {
                 .<Class<?>>map(Bean::getBeanClass)
                 .filter(type -> type != null && !ServiceDeployment.beans().contains(type))
                 .toList();
-    }
-
-    @SuppressWarnings("unchecked") // the bean is only asked for instances
-    private static Bean<Object> erased(Bean<?> bean) {
-        return (Bean<Object>) bean;
     }
 
     /** Otherwise a bean would be created by its first call, where the services refuse its initialization. */

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.lite;
 
+import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import jakarta.annotation.PostConstruct;
@@ -7,7 +8,6 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.CreationException;
 import jakarta.enterprise.inject.Default;
-import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedCallable;
 import jakarta.enterprise.inject.spi.AnnotatedConstructor;
@@ -19,7 +19,6 @@ import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.InjectionTarget;
 import jakarta.inject.Inject;
-import jakarta.inject.Named;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
@@ -30,7 +29,6 @@ import java.lang.reflect.Type;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -160,12 +158,8 @@ final class ReflectedTargets implements InjectionTargets {
 
         @Override
         public Set<Annotation> getQualifiers() {
-            Set<Annotation> qualifiers = annotated.getAnnotations().stream()
-                    .filter(annotation -> container.isQualifier(annotation.annotationType()))
-                    .map(each -> each instanceof Named named && named.value().isEmpty()
-                            ? NamedLiteral.of(member.getName())
-                            : each)
-                    .collect(Collectors.toSet());
+            Set<Annotation> qualifiers =
+                    Set.copyOf(Injections.qualifiers(container, annotated.getAnnotations(), member.getName()));
             return qualifiers.isEmpty() ? Set.of(Default.Literal.INSTANCE) : qualifiers;
         }
 

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.extension.model.AnnotatedView;
+import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.validation.InjectedConstructor;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.literal.InjectLiteral;
@@ -46,10 +47,7 @@ final class ReflectedType<T> extends AnnotatedView implements AnnotatedType<T> {
         this.type = type;
         InjectedConstructor.of(type)
                 .ifPresent(each -> constructors.add(new ReflectedConstructor((Constructor<T>) each)));
-        List<Class<?>> owners = Stream.<Class<?>>iterate(
-                        type, owner -> owner != null && owner != Object.class, Class::getSuperclass)
-                .toList();
-        for (Class<?> owner : owners.reversed()) {
+        for (Class<?> owner : Members.hierarchy(type).toList().reversed()) {
             Stream.of(owner.getDeclaredMethods())
                     .filter(each -> !each.isSynthetic())
                     .forEach(each -> methods.add(new ReflectedMethod(each)));

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.model;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the declared and the inherited members of a class. */
+/** Lists and calls the declared and the inherited members of a class. */
 public final class Members {
     private Members() {}
 
@@ -49,6 +50,19 @@ public final class Members {
             return List.of(members.get());
         } catch (LinkageError e) {
             return List.of();
+        }
+    }
+
+    /** Calls an accessible method, and throws what it throws. */
+    public static @Nullable Object invoke(Method method, Object target, @Nullable Object... arguments)
+            throws Exception {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof Exception failure ? failure : e;
         }
     }
 }

@@ -1,12 +1,11 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
-import io.muster.CommandId;
+import io.muster.apply.ForwardingApplyContext;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.UUID;
 import java.util.random.RandomGenerator;
 
 /**
@@ -56,49 +55,10 @@ public final class DeterministicSources {
     }
 
     /** An injectable context that delegates to that of the entry being applied. */
-    public static final class CurrentContext implements ApplyContext {
-        private static ApplyContext now() {
+    public static final class CurrentContext extends ForwardingApplyContext {
+        @Override
+        protected ApplyContext context() {
             return ReplicaScope.applying("ApplyContext");
-        }
-
-        @Override
-        public long index() {
-            return now().index();
-        }
-
-        @Override
-        public long term() {
-            return now().term();
-        }
-
-        @Override
-        public String group() {
-            return now().group();
-        }
-
-        @Override
-        public Instant time() {
-            return now().time();
-        }
-
-        @Override
-        public CommandId commandId() {
-            return now().commandId();
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return now().random();
-        }
-
-        @Override
-        public UUID nextUuid() {
-            return now().nextUuid();
-        }
-
-        @Override
-        public void publish(Object notice) {
-            now().publish(notice);
         }
     }
 }

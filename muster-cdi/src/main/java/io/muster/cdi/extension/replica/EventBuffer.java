@@ -8,10 +8,16 @@ import java.util.Objects;
 
 /** The context of one write. It holds back published events, because a rollback discards them. */
 final class EventBuffer extends ForwardingApplyContext {
+    private final ApplyContext context;
     private List<Object> events = List.of();
 
     EventBuffer(ApplyContext context) {
-        super(context);
+        this.context = context;
+    }
+
+    @Override
+    protected ApplyContext context() {
+        return context;
     }
 
     @Override

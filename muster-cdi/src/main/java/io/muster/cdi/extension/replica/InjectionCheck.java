@@ -1,8 +1,8 @@
 package io.muster.cdi.extension.replica;
 
+import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedParameter;
@@ -10,14 +10,12 @@ import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.inject.Provider;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reports problems 1011 and 1114 for replicated beans that are injected by an interface or superclass. The container
@@ -44,7 +42,9 @@ final class InjectionCheck {
         boolean later = point.getType() instanceof ParameterizedType generic
                 && (generic.getRawType() == Instance.class || generic.getRawType() == Provider.class);
         Type type = later ? ((ParameterizedType) point.getType()).getActualTypeArguments()[0] : point.getType();
-        ReplicatedBean<?> other = resolve(type, point.getQualifiers());
+        List<Bean<?>> beans = Injections.beans(container, type, point.getQualifiers());
+        // For an Instance of several beans or of a type variable, the application chooses at run time.
+        ReplicatedBean<?> other = beans.size() == 1 ? all.get(beans.getFirst().getBeanClass()) : null;
         if (other == null || (!later && point.getMember() instanceof Constructor)) {
             return;
         }
@@ -93,16 +93,5 @@ final class InjectionCheck {
                             + " of a replicated bean." + " Inject it into a field or the constructor");
         }
         return refused;
-    }
-
-    private @Nullable ReplicatedBean<?> resolve(Type type, Set<Annotation> qualifiers) {
-        try {
-            Set<Bean<?>> candidates = container.getBeans(type, qualifiers.toArray(Annotation[]::new));
-            Bean<?> resolved = candidates.isEmpty() ? null : container.resolve(candidates);
-            return resolved == null ? null : all.get(resolved.getBeanClass());
-        } catch (AmbiguousResolutionException | IllegalArgumentException e) {
-            // For an Instance of several beans or of a type variable, the application chooses at run time.
-            return null;
-        }
     }
 }

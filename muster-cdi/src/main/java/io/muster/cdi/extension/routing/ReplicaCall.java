@@ -1,8 +1,8 @@
 package io.muster.cdi.extension.routing;
 
+import io.muster.cdi.extension.model.Members;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +18,7 @@ record ReplicaCall(InvocationContext call, Object replica) implements Invocation
     public @Nullable Object proceed() throws Exception {
         Method method = call.getMethod();
         method.setAccessible(true);
-        try {
-            return method.invoke(replica, call.getParameters());
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof Exception failure ? failure : e;
-        }
+        return Members.invoke(method, replica, call.getParameters());
     }
 
     @Override

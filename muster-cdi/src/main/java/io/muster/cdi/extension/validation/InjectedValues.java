@@ -1,31 +1,26 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.Deterministic;
+import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.TypeVariables;
-import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
-import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import jakarta.inject.Provider;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.time.InstantSource;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -85,10 +80,7 @@ final class InjectedValues {
             Type declared,
             String name,
             BiFunction<Class<?>, Member, @Nullable Value> producers) {
-        Type type = declared instanceof ParameterizedType generic
-                        && Provider.class.isAssignableFrom(TypeVariables.erasure(declared))
-                ? generic.getActualTypeArguments()[0]
-                : declared;
+        Type type = Injections.element(declared);
         Class<?> wanted = TypeVariables.erasure(type);
         Value local = local(point, wanted, name);
         if (!resolves) {
@@ -98,7 +90,9 @@ final class InjectedValues {
             return local;
         }
         Value value = Value.NONE;
-        for (Bean<?> bean : beans(type, point)) {
+        List<Annotation> qualifiers = Injections.qualifiers(
+                container, List.of(point.getAnnotations()), point instanceof Field field ? field.getName() : "");
+        for (Bean<?> bean : Injections.beans(container, type, qualifiers)) {
             Class<?> owner = bean.getBeanClass();
             Value known;
             if (owner != null && wanted.isAssignableFrom(owner)) {
@@ -149,26 +143,6 @@ final class InjectedValues {
     private static Value source(Kind kind, String what) {
         CallChain container = new CallChain(null, BeanContainer.class, "inject()", false);
         return new Value(Set.of(), Set.of(new Nondeterminism(kind, what, container)));
-    }
-
-    /** A lookup may have several candidates, and the code can use each of them. */
-    private Collection<Bean<?>> beans(Type type, AnnotatedElement point) {
-        Annotation[] qualifiers = Stream.of(point.getAnnotations())
-                .filter(annotation -> container.isQualifier(annotation.annotationType()))
-                .map(annotation ->
-                        annotation instanceof Named named && named.value().isEmpty() && point instanceof Field field
-                                ? NamedLiteral.of(field.getName())
-                                : annotation)
-                .toArray(Annotation[]::new);
-        Set<Bean<?>> candidates = Set.of();
-        try {
-            candidates = container.getBeans(type, qualifiers);
-            return candidates.isEmpty() ? candidates : List.of(container.resolve(candidates));
-        } catch (AmbiguousResolutionException | IllegalArgumentException e) {
-            return candidates.stream()
-                    .sorted(Comparator.comparing(bean -> String.valueOf(bean.getBeanClass())))
-                    .toList();
-        }
     }
 
     /** A bean does not name its producer, so this is the only member with the bean's type and qualifiers, or null. */

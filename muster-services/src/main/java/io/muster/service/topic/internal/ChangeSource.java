@@ -256,8 +256,15 @@ public final class ChangeSource
 
     private final class Recording extends ForwardingApplyContext {
 
+        private final ApplyContext context;
+
         Recording(ApplyContext context) {
-            super(context);
+            this.context = context;
+        }
+
+        @Override
+        protected ApplyContext context() {
+            return context;
         }
 
         @Override

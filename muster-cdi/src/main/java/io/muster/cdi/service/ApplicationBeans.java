@@ -2,28 +2,31 @@ package io.muster.cdi.service;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.service.entity.ShardGroupResolver;
+import io.muster.spi.ContextCarrier;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import java.util.List;
 
-/** Injects the application's shard group resolvers, so that a container that removes unused beans keeps them. */
+/** Injects the beans that the services look up, so that a container that removes unused beans keeps them. */
 @Dependent
-public class ShardGroupResolvers {
-    private final Instance<ShardGroupResolver> all;
+public class ApplicationBeans {
+    final Instance<ContextCarrier> carriers;
+    private final Instance<ShardGroupResolver> resolvers;
 
     @Inject
-    ShardGroupResolvers(@Any Instance<ShardGroupResolver> all) {
-        this.all = all;
+    ApplicationBeans(@Any Instance<ContextCarrier> carriers, @Any Instance<ShardGroupResolver> resolvers) {
+        this.carriers = carriers;
+        this.resolvers = resolvers;
     }
 
     /** Returns the application's only resolver, or the one that resolves nothing. */
-    ShardGroupResolver single() {
-        if (all.isAmbiguous()) {
+    ShardGroupResolver resolver() {
+        if (resolvers.isAmbiguous()) {
             throw new DeploymentRejectedException(List.of(
                     "MUSTER-1640 ShardGroupResolver: several beans have this type. Keep one for all entity types"));
         }
-        return all.isUnsatisfied() ? ShardGroupResolver.NONE : all.get();
+        return resolvers.isUnsatisfied() ? ShardGroupResolver.NONE : resolvers.get();
     }
 }

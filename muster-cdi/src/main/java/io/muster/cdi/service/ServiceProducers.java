@@ -1,12 +1,25 @@
 package io.muster.cdi.service;
 
+import io.muster.Host;
+import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.entity.internal.CurrentEntity;
+import io.muster.service.job.Jobs;
+import io.muster.service.job.StoredSchedules;
+import io.muster.service.lock.Locks;
+import io.muster.service.outbox.Outbox;
+import io.muster.service.queue.Queues;
+import io.muster.service.schedule.ClusterSchedules;
+import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.sharding.Sharding;
+import io.muster.service.topic.Topics;
+import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.Workflows;
+import io.muster.service.workflow.internal.CurrentActivity;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Produces;
@@ -17,11 +30,82 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Produces the beans for entities. They can be injected before the node has started. */
+/** Produces the beans of the services. They can be injected before the node has started. */
 @Dependent
-public class EntityProducers {
+public class ServiceProducers {
     /** Called by the container. */
-    public EntityProducers() {}
+    public ServiceProducers() {}
+
+    @Produces
+    @ApplicationScoped
+    static Locks locks(ServiceRuntime runtime) {
+        return runtime.services().locks();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static ClusterSingletons singletons(ServiceRuntime runtime) {
+        return runtime.services().singletons();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static ClusterSchedules schedules(ServiceRuntime runtime) {
+        return runtime.services().schedules();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Host host(ServiceRuntime runtime) {
+        return runtime.services().node().host();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Workflows workflows(ServiceRuntime runtime) {
+        return runtime.services().workflows();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Jobs jobs(ServiceRuntime runtime) {
+        return runtime.services().jobs();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Queues queues(ServiceRuntime runtime) {
+        return runtime.services().queues();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static StoredSchedules storedSchedules(ServiceRuntime runtime) {
+        return runtime.services().storedSchedules();
+    }
+
+    @Produces
+    static ActivityContext activityContext() {
+        return CurrentActivity.INSTANCE;
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Outbox outbox(ServiceRuntime runtime) {
+        return runtime.services().outbox();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static ReplicatedCollections collections(ServiceRuntime runtime) {
+        return runtime.services().collections();
+    }
+
+    @Produces
+    @ApplicationScoped
+    static Topics topics(ServiceRuntime runtime) {
+        return runtime.services().topics();
+    }
 
     @Produces
     @Dependent
