@@ -204,7 +204,7 @@ class ExecutionClient implements WorkflowExecution {
         return slot;
     }
 
-    /** Returns the engine, unless this execution is a failed child. */
+    /** Returns the stored execution, unless it is a failed child. */
     private StoredExecution repairable() {
         if (engine().find(type, key)
                 .filter(found -> BulkActions.isFailedChild(found.info()))

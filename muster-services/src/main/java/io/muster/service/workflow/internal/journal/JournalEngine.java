@@ -12,6 +12,7 @@ import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.sharding.internal.ShardQuery;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
@@ -38,7 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The built-in engine as callers see it: it finds the shard of an execution, and reads or writes there. */
+/** The built-in engine as callers see it. It starts and lists executions, and finds the shard of each. */
 public final class JournalEngine implements WorkflowEngine {
 
     private final PartClient<JournalState, JournalCommand, JournalReply> client;
@@ -118,6 +119,11 @@ public final class JournalEngine implements WorkflowEngine {
 
     ShardId shard(RunKey key) {
         return client.layout().locate(ShardId.DEFAULT_GROUP, key.type(), key.key());
+    }
+
+    private <A, T> Stream<T> readAll(ShardQuery<A, T> query, A argument) {
+        return shards().stream()
+                .map(shard -> Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, query, argument)));
     }
 
     JournalReply call(RunKey key, ShardId shard, JournalCommand command, WriteOptions options) {
@@ -211,18 +217,13 @@ public final class JournalEngine implements WorkflowEngine {
     public WorkflowPage search(WorkflowSearch search) {
         // A wrong cursor must fail here, and not on another node.
         SearchPages.after(search);
-        Stream<WorkflowInfo> found = shards().stream()
-                .map(shard -> Objects.requireNonNull(
-                        client.read(shard, Consistency.LINEARIZABLE, JournalQueries.SEARCH, search)))
-                .flatMap(infos -> infos.infos().stream());
+        Stream<WorkflowInfo> found = readAll(JournalQueries.SEARCH, search).flatMap(infos -> infos.infos().stream());
         return SearchPages.first(found, search.limit(), false);
     }
 
     @Override
     public List<WorkflowSearch.Count> counts() {
-        return shards().stream()
-                .map(shard -> Objects.requireNonNull(
-                        client.read(shard, Consistency.LINEARIZABLE, JournalQueries.COUNTS, true)))
+        return readAll(JournalQueries.COUNTS, true)
                 .flatMap(counts -> counts.counts().stream())
                 .toList();
     }
@@ -233,10 +234,7 @@ public final class JournalEngine implements WorkflowEngine {
         RunKey after = new RunKey(last.type(), last.key());
         int limit = query.limit();
         JournalQueries.Page page = new JournalQueries.Page(query, after, limit + 1);
-        Stream<WorkflowInfo> found = shards().stream()
-                .map(shard ->
-                        Objects.requireNonNull(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.PAGE, page)))
-                .flatMap(infos -> infos.infos().stream());
+        Stream<WorkflowInfo> found = readAll(JournalQueries.PAGE, page).flatMap(infos -> infos.infos().stream());
         return Pages.first(found, limit, false);
     }
 
