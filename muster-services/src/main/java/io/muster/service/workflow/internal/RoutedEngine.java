@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
@@ -106,6 +107,11 @@ final class RoutedEngine implements WorkflowEngine {
         return Stream.concat(builtIn.verify().stream(), external.verify().stream())
                 .limit(MISMATCHES_MAX)
                 .toList();
+    }
+
+    @Override
+    public void replayLocally(OpenWork.Listener listener) {
+        builtIn.replayLocally(listener);
     }
 
     @Override
