@@ -112,6 +112,7 @@
     <allow pkg="io.muster.bytecode"/>
   </subpackage>
   <subpackage name="status">
+    <allow pkg="io.muster.read"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="apply">

@@ -43,7 +43,10 @@
  *       {@code LiveSteps}, and enforces the timeouts of its attempts. A long wait unwinds it, unless {@code
  *       ResidentRuns} keeps it.
  *   <li>Each attempt has a thread {@code muster-activity}, on which {@code ActivityRun} calls the activity and writes
- *       its outcome.
+ *       its outcome. The thread of the replay writes the timeout of an attempt that does not return, and the held
+ *       result of a pure step.
+ *   <li>The threads {@code muster-heartbeat} and {@code muster-queue} write the heartbeats of attempts and the limits
+ *       of queues.
  * </ul>
  *
  * <p>All writes of a leader carry its token, so apply refuses those of an earlier leader.
