@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The command line of a node. A build starts dozens of them, so each compiles little and takes its classes from an
@@ -37,8 +38,7 @@ final class ExampleNodes {
         try (FileChannel file = FileChannel.open(LOCK, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // given back when the file is closed
             file.lock();
-            if (!Files.exists(ARCHIVE)
-                    || Files.getLastModifiedTime(ARCHIVE).compareTo(Files.getLastModifiedTime(JAR)) < 0) {
+            if (isArchiveStale()) {
                 writeArchive();
             }
         } catch (IOException e) {
@@ -48,6 +48,15 @@ final class ExampleNodes {
         // most of what a start runs it runs only then
         all.addAll(List.of("-XX:CompileThresholdScaling=5", "-XX:MetaspaceSize=128m"));
         return all;
+    }
+
+    /** Returns whether a jar has changed since the archive was written. A JVM ignores such an archive. */
+    private static boolean isArchiveStale() throws IOException {
+        try (Stream<Path> libraries = Files.list(JAR.resolveSibling("libs"))) {
+            long written = ARCHIVE.toFile().lastModified();
+            return Stream.concat(Stream.of(JAR), libraries)
+                    .anyMatch(jar -> jar.toFile().lastModified() > written);
+        }
     }
 
     private static void writeArchive() throws IOException {
