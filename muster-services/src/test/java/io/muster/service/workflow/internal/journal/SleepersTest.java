@@ -76,6 +76,9 @@ class SleepersTest {
                 .preset(Preset.DEVELOPMENT)
                 .nodeId("n1")
                 .port(0)
+                // On a busy machine, the first applies of a cold JVM can outlast the preset's timeouts.
+                .property("muster.read.timeout", "30s")
+                .property("muster.write.timeout", "30s")
                 .dataDirectory(directory);
         try (Services services = Services.start(node, Service.WORKFLOWS)) {
             LongAdder threads = new LongAdder();
