@@ -221,7 +221,7 @@ final class NodeRuntime implements RunningNode {
             // These two waits have deadlines of their own.
             long began = parts.environment().nanoTime();
             if (!temporaryMembers.leave()) {
-                new QuorumHold(parts, stoppingPeers, host).await();
+                new QuorumHold(parts, loop, stoppingPeers, host).await();
             }
             deadline += parts.environment().nanoTime() - began;
         }

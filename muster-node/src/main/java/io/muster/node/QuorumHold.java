@@ -2,14 +2,19 @@ package io.muster.node;
 
 import io.muster.Host;
 import io.muster.config.RuntimeKeys;
+import io.muster.duty.Mailbox;
+import io.muster.node.call.Request;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.loop.PublishedStatus;
+import io.muster.node.membership.AdminRequest;
+import io.muster.raft.Role;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,12 +32,15 @@ final class QuorumHold {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final NodeComponents parts;
+    private final Mailbox<Request> loop;
     private final StoppingPeers peers;
     private final Host host;
     private final long self;
+    private final IdentityHashMap<LocalGroup, Integer> transfers = new IdentityHashMap<>();
 
-    QuorumHold(NodeComponents parts, StoppingPeers peers, Host host) {
+    QuorumHold(NodeComponents parts, Mailbox<Request> loop, StoppingPeers peers, Host host) {
         this.parts = parts;
+        this.loop = loop;
         this.peers = peers;
         this.host = host;
         this.self = NodeKey.of(parts.config().node().id());
@@ -51,11 +59,33 @@ final class QuorumHold {
                                     + limit.toSeconds()
                                     + " s, because another voter is down and the rest have no quorum without it");
                 }
+                parts.groups().values().forEach(this::transferLeadership);
                 host.sleep(PAUSE);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Starts to transfer a group that this node leads. A stopping leader refuses all writes, and this node may have won
+     * an election since its transfers on stop. It asks the voters in turn, because one may be stopping or a witness.
+     */
+    private void transferLeadership(LocalGroup group) {
+        PublishedStatus seen = group.driver().snapshot();
+        List<Long> voters = otherReachedVoters(seen);
+        if (seen.status().role() == Role.LEADER && seen.status().successor() == 0 && !voters.isEmpty()) {
+            int attempt = transfers.merge(group, 1, Integer::sum);
+            AdminRequest request = AdminRequest.leader(voters.get(attempt % voters.size()));
+            // The next round repeats a request that is dropped or refused.
+            var unused = loop.offer(new Request.Run(() -> group.driver().ask(request, refusal -> {})));
+        }
+    }
+
+    private List<Long> otherReachedVoters(PublishedStatus seen) {
+        return seen.status().membership().electorate().voters().keys().stream()
+                .filter(key -> key != self && parts.view().reached(seen, key))
+                .toList();
     }
 
     private boolean isNeeded() throws InterruptedException {
@@ -74,9 +104,7 @@ final class QuorumHold {
     private boolean isNeeded(LocalGroup group, Set<Long> stopping) {
         PublishedStatus seen = group.driver().snapshot();
         var voters = seen.status().membership().electorate().voters();
-        List<Long> reached = voters.keys().stream()
-                .filter(key -> key != self && parts.view().reached(seen, key))
-                .toList();
+        List<Long> reached = otherReachedVoters(seen);
         long staying = reached.stream()
                 .filter(key -> !stopping.contains(key) || key > self)
                 .count();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Checks {@code service-mutants.txt} against the sources in every build. It compiles and runs nothing. */
 class ServiceMutantsTest {
     /** The number of mutants, so that none is dropped unnoticed. */
-    private static final int CATALOGUE = 284;
+    private static final int CATALOGUE = 285;
 
     private static final List<String> MODULES = List.of("muster-services", "muster-cdi");
 

@@ -219,6 +219,33 @@ class ScalingTest {
     }
 
     @Test
+    void aLeaderThatWaitsForAVotersReturnGivesUpItsGroups() {
+        try (PlacedCluster cluster = new PlacedCluster(
+                9,
+                3,
+                3,
+                "muster.shutdown.await-quorum",
+                "2m",
+                "muster.leadership.transfer-on-stop",
+                "false",
+                "muster.shards",
+                "1")) {
+            SimNodes sim = cluster.sim;
+            sim.crash("n3");
+            sim.runFor(Duration.ofSeconds(5));
+            // Without a transfer on stop, n1 is in the position of a node that wins an election while it stops.
+            List.of(MAIN, "muster-shard-0")
+                    .forEach(group -> sim.node("n1").administration().transfer(group, "n1", LIMIT));
+            signal(cluster, List.of("n1"));
+            for (int count = 1; count <= 20; count++) {
+                sim.runFor(Duration.ofSeconds(2));
+                assertEquals(count, cluster.ledgers("n2").get("l").add("item"));
+            }
+            assertTrue(sim.isRunning("n1"));
+        }
+    }
+
+    @Test
     void aRunningTemporaryMemberIsNotRemovedByHand() {
         try (PlacedCluster cluster = cluster(6, 4, false)) {
             grow(cluster, List.of("n4"));
