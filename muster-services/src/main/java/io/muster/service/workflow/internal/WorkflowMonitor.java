@@ -7,6 +7,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.workflow.ActivityContext;
+import io.muster.service.workflow.internal.throttle.ActivityPermits;
 import io.muster.service.workflow.internal.throttle.BurstThrottle;
 import io.muster.spi.Tracer;
 import java.time.Duration;

@@ -1,5 +1,5 @@
 /**
- * Keeps bursts of activities from exhausting the connection pool of the application.
+ * Bounds the activities that run on a node, and keeps their bursts from exhausting the application's connection pool.
  *
  * <p>This package is internal: it may change in any release.
  */

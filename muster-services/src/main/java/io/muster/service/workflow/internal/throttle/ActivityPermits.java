@@ -1,9 +1,8 @@
-package io.muster.service.workflow.internal;
+package io.muster.service.workflow.internal.throttle;
 
 import io.muster.Host;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Waits;
-import io.muster.service.workflow.internal.throttle.BurstThrottle;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -37,7 +36,8 @@ public final class ActivityPermits {
     private int used;
     private int abandoned;
 
-    ActivityPermits(Host host, int capacity, BurstThrottle throttle) {
+    /** Creates the given number of permits. */
+    public ActivityPermits(Host host, int capacity, BurstThrottle throttle) {
         this.throttle = throttle;
         this.host = host;
         this.capacity = capacity;
@@ -157,7 +157,7 @@ public final class ActivityPermits {
     }
 
     /** Abandons the threads that have ignored their interrupt for the grace, and reports each with its stack. */
-    void abandonOverdue(BiConsumer<Holder, Throwable> report) {
+    public void abandonOverdue(BiConsumer<Holder, Throwable> report) {
         List<Permit> permits;
         synchronized (this) {
             permits = List.copyOf(attended);
@@ -185,7 +185,7 @@ public final class ActivityPermits {
     }
 
     /** Returns how many abandoned threads can exist without a permit. */
-    int abandonedMax() {
+    public int abandonedMax() {
         return ABANDONED_PER_PERMIT * capacity;
     }
 
@@ -251,15 +251,18 @@ public final class ActivityPermits {
                 + (kept > 0 ? "; abandoned threads hold " + kept + ", see MUSTER-0905" : "");
     }
 
-    synchronized long abandoned() {
+    /** Returns how many abandoned threads still run. */
+    public synchronized long abandoned() {
         return abandoned;
     }
 
-    synchronized long used() {
+    /** Returns how many permits are held. */
+    public synchronized long used() {
         return used;
     }
 
-    synchronized long waiting() {
+    /** Returns how many attempts wait for a permit or for the throttle. */
+    public synchronized long waiting() {
         return (long) waiting.size() + throttle.waiting();
     }
 }
