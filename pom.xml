@@ -45,8 +45,10 @@
     <errorprone.unused>@${maven.multiModuleProjectDirectory}/config/errorprone.args</errorprone.unused>
     <!-- The default tests end before the optimizing compiler pays off; the profile deep enables it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
+    <!-- The default tests keep every core busy, so the cheapest collector is the fastest. The profile deep uses the JVM's own choice. -->
+    <test.gc>-XX:+UseSerialGC -Xms512m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.gc>
     <!-- Heap and flags of the JVM that runs the tests of one module. -->
-    <test.jvm.args>-Xmx1g ${test.jit} -Djava.awt.headless=true</test.jvm.args>
+    <test.jvm.args>-Xmx1g ${test.gc} ${test.jit} -Djava.awt.headless=true</test.jvm.args>
     <!-- The profile coverage sets it. -->
     <coverage.agent/>
     <!-- Number of test JVMs; two where tests mostly wait or use a single core. -->
@@ -463,6 +465,7 @@
         <surefire.timeout>1200</surefire.timeout>
         <failsafe.timeout>1200</failsafe.timeout>
         <test.excluded.tags/>
+        <test.gc/>
         <test.jit/>
         <muster.deep>true</muster.deep>
       </properties>

@@ -20,7 +20,7 @@
     <!-- The tests start many short-lived containers, for which the optimizing compiler does not pay off. -->
     <!-- A mutant that removes a bound lets three simulated nodes hold far more than the product would. -->
     <!-- Without that compiler the code cache has 48 MB, which the copies of the classes for mutants overflow. -->
-    <test.jvm.args>-Xmx3g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m -Djava.awt.headless=true</test.jvm.args>
+    <test.jvm.args>-Xmx3g ${test.gc} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m -Djava.awt.headless=true</test.jvm.args>
     <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
     <javac.lint>all,-processing,-classfile</javac.lint>
   </properties>

@@ -16,7 +16,7 @@
 
   <properties>
     <module.name>io.muster.cli</module.name>
-    <test.jvm.args>-Xmx512m -XX:TieredStopAtLevel=1</test.jvm.args>
+    <test.jvm.args>-Xmx512m ${test.gc} -XX:TieredStopAtLevel=1</test.jvm.args>
   </properties>
 
   <dependencies>
