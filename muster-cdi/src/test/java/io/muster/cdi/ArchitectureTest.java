@@ -25,6 +25,8 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.muster.MusterConfig;
+import io.muster.MusterException;
+import io.muster.ServiceException;
 import io.muster.log.LogDevice;
 import io.muster.log.LogOwner;
 import io.muster.log.LogStore;
@@ -123,6 +125,15 @@ class ArchitectureTest {
             .haveNameMatching(".*Utils?")
             .orShould()
             .haveNameMatching(".*[.$](Abstract|Base)[A-Z][^.$]*");
+
+    @ArchTest
+    static final ArchRule exceptionsHaveTheirSuffix = classes()
+            .that()
+            .areAssignableTo(MusterException.class)
+            .and()
+            .areNotAssignableTo(ServiceException.class)
+            .should()
+            .haveSimpleNameEndingWith("Exception");
 
     @ArchTest
     static final ArchRule accessorsHaveNoGetPrefix = methods()

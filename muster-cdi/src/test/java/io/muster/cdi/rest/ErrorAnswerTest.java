@@ -108,8 +108,9 @@ class ErrorAnswerTest {
 
     @Test
     void everyExceptionOfOursIsInTheTable() {
+        // Importing all classes takes seconds. ArchitectureTest checks the suffix.
         Set<String> all = new ClassFileImporter()
-                .importPackages("io.muster").stream()
+                .withImportOption(location -> location.contains("Exception.class")).importPackages("io.muster").stream()
                         .filter(type -> type.isAssignableTo(MusterException.class))
                         .filter(type -> !type.isEquivalentTo(MusterException.class))
                         // Subclasses of ServiceException are mapped by its reason.
