@@ -99,6 +99,7 @@ class LimitsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {KIB, 64 * KIB})
+    @Tag("deep")
     void eachCallAtALimitIsAnsweredOrRefusedAndNoNodeHalts(int commandSize) {
         for (long seed : ServiceCluster.seeds(1, 10)) {
             drive(seed, commandSize, 40);

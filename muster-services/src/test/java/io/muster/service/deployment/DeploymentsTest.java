@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The services while the nodes run different builds, and after a rollback. */
+@Tag("deep")
 class DeploymentsTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LocksTest {
@@ -100,6 +101,7 @@ class LocksTest {
     }
 
     @Test
+    @Tag("deep")
     void aLiveHolderKeepsItsLockThroughElectionsForAHundredLeases() {
         try (ServiceCluster cluster = cluster(3)) {
             Held held = take(cluster, "n1", "job");
@@ -154,6 +156,7 @@ class LocksTest {
 
     /** The node holds another lock throughout, so an expiry of its lease cannot hide a lock without an owner. */
     @Test
+    @Tag("deep")
     void aLockIsFreeInTheEndWhicheverMessageIsLost() {
         Map<String, String> settings = Map.of("muster.lease.ttl", "30s", "muster.write.timeout", "300ms");
         int failures = 0;
@@ -261,6 +264,7 @@ class LocksTest {
 
     /** A hold ends at some time after its holder last saw it valid, whether by release, expiry or crash. */
     @Test
+    @Tag("deep")
     void historiesAreLinearizableUnderFaults() {
         for (long seed : ServiceCluster.seeds(2, 40)) {
             Recorder recorder = new Recorder(new AtomicLong()::incrementAndGet);

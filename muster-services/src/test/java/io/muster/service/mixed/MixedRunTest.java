@@ -61,6 +61,7 @@ class MixedRunTest {
     }
 
     @Test
+    @Tag("deep")
     void allServicesKeepTheirPromisesUnderFaults() {
         Tally tally = new Tally();
         long[] seeds = seeds();
@@ -111,6 +112,7 @@ class MixedRunTest {
     }
 
     @Test
+    @Tag("deep")
     void theOracleOfTransfersFailsWithoutIdempotencyKeys() {
         assertFails(new TransferWorkload(Keys.OMITTED, new Tally()), "the entries of account");
     }

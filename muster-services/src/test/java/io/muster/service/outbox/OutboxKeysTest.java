@@ -13,9 +13,11 @@ import io.muster.service.workflow.StartOptions.IfClosed;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The idempotency keys that the outbox and its targets keep. */
+@Tag("deep")
 class OutboxKeysTest extends OutboxFixture {
     private List<Long> keys() {
         return List.of(

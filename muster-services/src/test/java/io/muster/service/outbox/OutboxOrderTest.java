@@ -20,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order of successive transactions, and the wait for a start that is still in the outbox. */
@@ -66,6 +67,7 @@ class OutboxOrderTest extends OutboxFixture {
     }
 
     @Test
+    @Tag("deep")
     void theBacklogOfATargetDrainsWhilePostponingItsRowsOccupiesAllThreads() throws SQLException {
         open();
         Host host = services().node().host();

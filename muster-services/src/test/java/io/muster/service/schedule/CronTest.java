@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +105,7 @@ class CronTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Europe/Oslo", "Australia/Lord_Howe", "Africa/Casablanca"})
+    @Tag("deep")
     void anIntervalFollowsRealTimeForAYear(String zone) {
         List<Instant> year = times("*/30 * * * *", zone, "2024-12-31T23:59:59Z", "2026-01-01T00:00:00Z");
         assertEquals(

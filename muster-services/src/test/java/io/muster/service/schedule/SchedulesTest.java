@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -69,6 +70,7 @@ class SchedulesTest {
 
     @ParameterizedTest
     @EnumSource(Misfire.class)
+    @Tag("deep")
     void eachOccurrenceRunsInOrderOrIsSkippedUnderFaults(Misfire misfire) {
         for (long seed : ServiceCluster.seeds(1, 25)) {
             seen.clear();

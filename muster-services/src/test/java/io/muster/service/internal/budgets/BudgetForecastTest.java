@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BudgetForecastTest {
@@ -51,6 +52,7 @@ class BudgetForecastTest {
     }
 
     @Test
+    @Tag("deep")
     void aLoadThatLevelsOffBelowTheBudgetIsNeverReported() {
         assertEquals(List.of(), warnings(0, 3 * DAY, load(DAY, minute -> 97)));
         assertEquals(List.of(), warnings(DAY - 100, 2 * DAY, load(DAY, minute -> 97)), "after a restart");
@@ -60,6 +62,7 @@ class BudgetForecastTest {
     }
 
     @Test
+    @Tag("deep")
     void aRiseOnTopOfASteadyLoadIsReportedUntilItEnds() {
         List<Integer> warned =
                 warnings(0, 3 * DAY, load(DAY, minute -> minute >= 2 * DAY && minute < 2 * DAY + 600 ? 150 : 50));

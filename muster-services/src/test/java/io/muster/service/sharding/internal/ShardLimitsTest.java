@@ -34,6 +34,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -188,6 +189,7 @@ class ShardLimitsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("deep")
     void everyRequestIsRefusedOrEnds(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int commandSize = COMMAND_SIZES.get((int) (seed - 1) % COMMAND_SIZES.size());
