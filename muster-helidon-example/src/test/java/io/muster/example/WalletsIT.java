@@ -1,6 +1,7 @@
 package io.muster.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,12 +37,15 @@ class WalletsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final List<String> WALLETS = List.of("a", "b", "c", "d");
     private static final long DELAY = 3000;
+    private static final long FIRST_REQUEST_MILLIS = 700;
+    private static final long LONGEST_REQUEST_MILLIS = 5000;
 
     @TempDir
     Path directory;
 
     private final AtomicInteger rounds = new AtomicInteger();
     private final Map<String, Long> notBefore = new ConcurrentHashMap<>();
+    private final List<Future<List<String>>> sent = new ArrayList<>();
     private volatile boolean loading = true;
     private ProcessCluster cluster;
 
@@ -54,11 +59,11 @@ class WalletsIT {
             sink.answer(effect -> effect.key().equals("poison") ? 500 : 200);
             cluster.awaitReady();
             checkAnswers();
-            List<Future<List<String>>> sent = WALLETS.stream()
-                    .map(wallet -> callers.submit(() -> load(wallet)))
-                    .toList();
+            WALLETS.forEach(wallet -> sent.add(callers.submit(() -> load(wallet))));
             try {
                 strike();
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
             } finally {
                 loading = false;
             }
@@ -130,7 +135,15 @@ class WalletsIT {
     /** Waits until the callers have gone on, and the target of their transfers answers. */
     private void progress() {
         int before = rounds.get();
-        Await.until("the callers go on", TIMEOUT, () -> rounds.get() >= before + 2 * WALLETS.size());
+        Await.until("the callers go on", TIMEOUT, () -> {
+            for (Future<List<String>> caller : sent) {
+                if (caller.state() == Future.State.FAILED) {
+                    throw new AssertionError("a caller has failed: " + caller.exceptionNow(), caller.exceptionNow());
+                }
+            }
+            assertFalse(sent.stream().allMatch(Future::isDone), "the callers have used up their rounds");
+            return rounds.get() >= before + 2 * WALLETS.size();
+        });
         read("pool");
     }
 
@@ -202,11 +215,14 @@ class WalletsIT {
         return untilAnswered(client -> client.get("/wallets/" + path));
     }
 
+    /** The first attempt is short, to provoke repetitions. Later ones grow, because a busy machine answers slowly. */
     private Answer untilAnswered(Function<NodeClient, Answer> request) {
         AtomicReference<Answer> answer = new AtomicReference<>();
+        AtomicLong millis = new AtomicLong(FIRST_REQUEST_MILLIS);
         Await.until("an answer", TIMEOUT, () -> {
             NodeProcess node = cluster.nodes().get(ThreadLocalRandom.current().nextInt(3));
-            answer.set(request.apply(node.http().within(Duration.ofMillis(700))));
+            long limit = millis.getAndUpdate(last -> Math.min(last * 3 / 2, LONGEST_REQUEST_MILLIS));
+            answer.set(request.apply(node.http().within(Duration.ofMillis(limit))));
             return !Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504)
                     .contains(answer.get().code());
         });
