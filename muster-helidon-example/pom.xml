@@ -158,7 +158,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
-          <!-- The longest test starts first, and the others run beside it. -->
+          <!-- A fixed order, so that similar tests share the processors in every run. -->
           <runOrder>alphabetical</runOrder>
           <!-- Without the optimizing compiler, the test JVM leaves more CPU time to the nodes. -->
           <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
