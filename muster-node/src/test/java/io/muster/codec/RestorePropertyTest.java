@@ -33,13 +33,13 @@ class RestorePropertyTest {
     @Test
     void aRestoredBeanBehavesLikeAPlainOne() {
         Long seed = Long.getLong("restore.seed");
-        check(seed == null ? 0 : seed, seed == null ? 5 : 1);
+        check(seed == null ? 0 : seed, seed == null ? 20 : 1);
     }
 
     @Test
     @Tag("deep")
     void aRestoredBeanBehavesLikeAPlainOneForManySeeds() {
-        check(5, 315);
+        check(20, 300);
     }
 
     private static void check(long first, int seeds) {

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -249,7 +248,6 @@ class HostileConnectionsTest {
     }
 
     @Test
-    @Tag("deep")
     void pingRepliesAreDroppedWhenThePeerDoesNotReadThem() {
         try (RawClient n2 = joined(Hello.CONTROL)) {
             ByteBuffer pings = ByteBuffer.allocate(LinkFrames.PING_BYTES * 1000);
