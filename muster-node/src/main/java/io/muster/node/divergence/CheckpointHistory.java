@@ -57,6 +57,7 @@ final class CheckpointHistory {
     private long cost;
     private int sharers = 1;
     private boolean suspicious;
+    private boolean requested;
     private boolean hurried;
 
     CheckpointHistory(DivergenceContext context, ComparedState state) {
@@ -130,6 +131,11 @@ final class CheckpointHistory {
         return fresh.equals(old) ? null : keep(new Own(fresh, last.trail, new HashSet<>()));
     }
 
+    /** Lifts the restrictions on an expensive state for one digest, because a peer has seen a difference. */
+    void requestDigest() {
+        requested = true;
+    }
+
     /** Lets the next idle digest skip its pause, however long it takes. */
     void hurry() {
         hurried = true;
@@ -155,7 +161,7 @@ final class CheckpointHistory {
     }
 
     private boolean isSparing() {
-        return cost > EXPENSIVE_NANOS && !suspicious;
+        return cost > EXPENSIVE_NANOS && !suspicious && !requested;
     }
 
     private Own take(boolean digest) {
@@ -211,6 +217,7 @@ final class CheckpointHistory {
                     e);
             return null;
         } finally {
+            requested = false;
             digestedAt = context.now();
             // One slow run may be due to class loading or a pause of the process.
             long took = digestedAt - began;

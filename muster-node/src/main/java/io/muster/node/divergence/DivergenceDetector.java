@@ -340,7 +340,10 @@ public final class DivergenceDetector {
             return;
         }
         for (Membership.Member member : members().members()) {
-            if (member.key() != self) {
+            if (differingPeers.contains(member.key()) && rollout.runsSameBuild(member.key())) {
+                // The peer may have been repaired or restarted. A trail makes it send the digest that proves this.
+                explain(own, member.key(), false);
+            } else if (member.key() != self) {
                 context.send(member.key(), reportOf(own.checkpoint()));
             }
         }
@@ -367,6 +370,9 @@ public final class DivergenceDetector {
             latest.clear();
         }
         rollout.onReport(peer, sameBuild, report.writes());
+        if (sameBuild && report.checkpoint().trail() != null) {
+            history.requestDigest();
+        }
         // An older Muster version explains nothing to a replica with other classes.
         boolean silent = !sameClasses && report.build() == 0;
         Checkpoint theirs = report.checkpoint().comparable(sameClasses);
@@ -438,6 +444,8 @@ public final class DivergenceDetector {
                     () -> CODE + " group " + context.group() + " serves no reads on this node until it has reinstalled"
                             + " the state of the majority " + names(majority));
             quarantined = true;
+            // The peers warn until they see an equal digest, and an idle peer does not ask for one.
+            history.requestDigest();
             repair = new StateRepair(context, state, majority);
             repair.start();
         }

@@ -13,6 +13,7 @@ import io.muster.node.fixture.Cluster;
 import io.muster.read.ReadOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three real nodes whose state machines differ in a way that no analysis of their code can see. */
 @Tag("deep")
@@ -53,7 +57,7 @@ class DivergenceTest {
     }
 
     /** The next release of {@link Counters}, whose digest takes as long as that of a large state. */
-    static final class LargeCounters extends Counters {
+    static class LargeCounters extends Counters {
         @Override
         public long digest() {
             long end = System.nanoTime() + Duration.ofMillis(110).toNanos();
@@ -61,6 +65,18 @@ class DivergenceTest {
                 LockSupport.parkNanos(end - System.nanoTime());
             }
             return 0;
+        }
+    }
+
+    /** Counters with a slow digest that reveals a difference. */
+    static final class LargeHashedCounters extends LargeCounters {
+        final transient AtomicInteger digests = new AtomicInteger();
+
+        @Override
+        public long digest() {
+            long hash = super.digest() + counts.hashCode();
+            digests.incrementAndGet();
+            return 2 * hash + 1;
         }
     }
 
@@ -78,9 +94,13 @@ class DivergenceTest {
     }
 
     private void startAll(String... properties) {
+        startAll(Counters::new, properties);
+    }
+
+    private void startAll(Supplier<Counters> machine, String... properties) {
         addresses = Cluster.of(directory, 3);
         for (int i = 0; i < 3; i++) {
-            start(i, new Counters(), properties);
+            start(i, machine.get(), properties);
         }
         nodes[0].awaitLeader(Cluster.TIMEOUT);
     }
@@ -166,8 +186,69 @@ class DivergenceTest {
         assertEquals(wrong, event.index());
         assertEquals("Add", event.method());
         assertEquals(0, metric(0, "muster_divergence_repairs_total"));
-        Await.until("the difference is gone", () -> Arrays.stream(nodes)
-                .allMatch(node -> node.status().warning() == null));
+        awaitNoWarning(() -> {});
+    }
+
+    private void awaitNoWarning(Runnable meanwhile) {
+        List<String> warnings = new ArrayList<>();
+        try {
+            Await.until("no node warns", () -> {
+                meanwhile.run();
+                warnings.clear();
+                Arrays.stream(nodes).forEach(node -> warnings.add(node.status().warning()));
+                return warnings.stream().allMatch(Objects::isNull);
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError("the nodes still warn: " + warnings, e);
+        }
+    }
+
+    @ParameterizedTest(name = "under load: {0}")
+    @ValueSource(booleans = {false, true})
+    void peersWithdrawTheirWarningAfterTheRepairOfALargeState(boolean loaded) {
+        startWithALargeStateThatDiffersOnN3();
+        Await.until("n3 is repaired", () -> {
+            add("a");
+            return metric(2, "muster_divergence_repairs_total") == 1;
+        });
+
+        awaitNoWarning(loaded ? () -> add("a") : () -> {});
+    }
+
+    @Test
+    void restartedReplicaHashesALargeStateUnderLoadOnlyUntilItsPeersAgree() {
+        startWithALargeStateThatDiffersOnN3("muster.divergence", "report");
+        Await.until("all have reported", () -> {
+            add("a");
+            return differences().size() == 3;
+        });
+        nodes[2].close();
+        start(2, new LargeHashedCounters(), "muster.divergence", "report");
+        nodes[2].awaitLeader(Cluster.TIMEOUT);
+        awaitNoWarning(() -> add("a"));
+
+        int before = digests(2);
+        // A replica that differs takes a digest every 8 seconds. The last report of a difference can cause one more.
+        writeFor(Duration.ofSeconds(18));
+        assertTrue(digests(2) <= before + 1, () -> digests(2) - before + " further digests");
+    }
+
+    private void startWithALargeStateThatDiffersOnN3(String... properties) {
+        startAll(LargeHashedCounters::new, properties);
+        // A replica takes one digest at its start, and learns the cost from two more.
+        Await.until("all know what a digest costs", () -> {
+            add("a");
+            return digests(0) >= 3 && digests(1) >= 3 && digests(2) >= 3;
+        });
+        converged();
+        machines[2].bias = 5;
+        add("a");
+        converged();
+        machines[2].bias = 0;
+    }
+
+    private int digests(int i) {
+        return ((LargeHashedCounters) machines[i]).digests.get();
     }
 
     @Test
