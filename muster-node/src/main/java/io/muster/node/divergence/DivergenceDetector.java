@@ -21,19 +21,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the checkpoints of one replica with those of its peers, reports differences, and repairs the replica if a
- * majority of the voters agrees against it.
+ * Reports the differences that a {@link CheckpointExchange} finds, and repairs the replica if a majority of the voters
+ * agrees against it.
  *
- * <p>Each replica sends its checkpoints to all members and judges for itself. Replicas with different classes compare
- * only results, because an added field changes the digest. After a rollout, a majority repairs nothing until all states
- * have agreed; see {@link BuildHistory}.
+ * <p>Each replica judges for itself. After a rollout, a majority repairs nothing until all states have agreed; see
+ * {@link BuildHistory}.
  */
 @ConfinedTo("apply")
 public final class DivergenceDetector {
@@ -43,24 +39,20 @@ public final class DivergenceDetector {
 
     private final DivergenceContext context;
     private final ComparedState state;
-    private final long self;
     private final long release;
     private final CheckpointHistory history;
     private final StateDonor donor;
     private final long build;
     private final Rollout rollout;
+    private final CheckpointExchange exchange;
     private final ReplayCheck replay;
     private final CurrentMembers current;
 
-    private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
-    // The peers that differed when they were compared last.
-    private final Set<Long> differingPeers = new TreeSet<>();
     private Payload encodedMembers = Payload.EMPTY;
     private Membership members = Membership.NONE;
     private @Nullable StateRepair repair;
     private @Nullable CompletableFuture<Boolean> adoption;
     private long lastTicked;
-    private long differsAt;
     private long term;
     private long logMillis;
     private volatile @Nullable Difference difference;
@@ -69,11 +61,12 @@ public final class DivergenceDetector {
     public DivergenceDetector(DivergenceContext context, ComparedState state) {
         this.context = context;
         this.state = state;
-        this.self = NodeKey.of(context.config().node().id());
+        long self = NodeKey.of(context.config().node().id());
         this.release = state.handler().release();
         this.history = new CheckpointHistory(context, state);
         this.build = context.builds().build();
         this.rollout = new Rollout(context.builds(), self);
+        this.exchange = new CheckpointExchange(context, history, rollout, self, release);
         this.replay = new ReplayCheck(context, history);
         this.current = new CurrentMembers(self);
         this.donor = new StateDonor(context, state, current);
@@ -155,7 +148,7 @@ public final class DivergenceDetector {
     public void onRestored(long logMillis) {
         this.logMillis = logMillis;
         history.restart(logMillis);
-        differingPeers.clear();
+        exchange.forgetDifferences();
         rollout.forgetStates();
         replay.onRestored();
         repair = null;
@@ -171,7 +164,7 @@ public final class DivergenceDetector {
     public void onConnected(long peer) {
         CheckpointHistory.Own latest = history.latest();
         if (latest != null && repair == null && state.isComparable()) {
-            context.send(peer, reportOf(latest.checkpoint()));
+            exchange.send(peer, latest.checkpoint());
         }
     }
 
@@ -285,7 +278,7 @@ public final class DivergenceDetector {
 
     /** Withdraws all reports of differences, because every replica has installed the chosen state. */
     public void onAdopted() {
-        reports.clear();
+        exchange.forgetReports();
         onRestored(logMillis);
         replay.dismiss();
     }
@@ -298,7 +291,7 @@ public final class DivergenceDetector {
         adoption = waiting;
         if (done) {
             if (waiting != null) {
-                reports.clear();
+                exchange.forgetReports();
             }
             endAdoption(true);
             context.metrics().divergenceRepaired();
@@ -330,107 +323,39 @@ public final class DivergenceDetector {
         if (state.members() != encodedMembers) {
             encodedMembers = state.members();
             members = Membership.decode(encodedMembers);
-            reports.keySet().removeIf(peer -> members.member(peer) == null);
+            exchange.retain(members);
         }
         return members;
     }
 
     private void publish(CheckpointHistory.@Nullable Own own) {
-        if (own == null) {
-            return;
+        if (own != null) {
+            exchange.publish(own, members());
+            compare(own);
         }
-        for (Membership.Member member : members().members()) {
-            if (differingPeers.contains(member.key()) && rollout.runsSameBuild(member.key())) {
-                // The peer may have been repaired or restarted. A trail makes it send the digest that proves this.
-                explain(own, member.key(), false);
-            } else if (member.key() != self) {
-                context.send(member.key(), reportOf(own.checkpoint()));
-            }
-        }
-        compare(own);
-    }
-
-    private PeerMessage.Report reportOf(Checkpoint checkpoint) {
-        return new PeerMessage.Report(release, checkpoint, build, rollout.writes());
     }
 
     private void onReport(long peer, PeerMessage.Report report) {
-        boolean sameClasses = report.release() == release;
-        boolean sameBuild = sameClasses && report.build() == build;
-        // A handler of plain bytes declares by its number that it is not comparable.
-        if (build == 0 ? !sameClasses : !sameBuild && hasActiveRelease()) {
-            reports.remove(peer);
-            return;
-        }
-        if (reports.size() >= Membership.MEMBERS_MAX && !reports.containsKey(peer)) {
-            return;
-        }
-        TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, key -> new TreeMap<>());
-        if (sameBuild != rollout.runsSameBuild(peer)) {
-            latest.clear();
-        }
-        rollout.onReport(peer, sameBuild, report.writes());
-        if (sameBuild && report.checkpoint().trail() != null) {
-            history.requestDigest();
-        }
-        // An older Muster version explains nothing to a replica with other classes.
-        boolean silent = !sameClasses && report.build() == 0;
-        Checkpoint theirs = report.checkpoint().comparable(sameClasses);
-        latest.put(theirs.index(), silent ? theirs.withTrail(Payload.EMPTY) : theirs);
-        if (latest.size() > CheckpointHistory.KEPT) {
-            latest.pollFirstEntry();
-        }
         CheckpointHistory.Own own = history.at(report.checkpoint().index());
-        if (own != null && repair == null) {
+        if (exchange.onReport(peer, report, hasActiveRelease()) && own != null && repair == null) {
             compare(own);
         }
     }
 
     private void compare(CheckpointHistory.Own own) {
-        Checkpoint mine = own.checkpoint();
-        Map<Long, Checkpoint> differing = new TreeMap<>();
-
-        for (Map.Entry<Long, TreeMap<Long, Checkpoint>> each : reports.entrySet()) {
-            Checkpoint theirs = each.getValue().get(mine.index());
-            if (theirs != null
-                    && mine.index() >= differsAt
-                    && (mine.stateDiffers(theirs) || mine.stateAgrees(theirs))) {
-                rollout.onCompared(each.getKey(), mine.stateAgrees(theirs));
-            }
-            if (theirs != null && (mine.resultsDiffer(theirs) || mine.stateDiffers(theirs))) {
-                explain(own, each.getKey(), theirs.portable() != null);
-                // The peer sees the same difference and sends its trail, which names the first differing entry.
-                if (theirs.trail() != null || !mine.resultsDiffer(theirs)) {
-                    differing.put(each.getKey(), theirs);
-                }
-            } else if (theirs != null && mine.stateAgrees(theirs) && mine.index() >= differsAt) {
-                differingPeers.remove(each.getKey());
-            }
-        }
-        differingPeers.retainAll(reports.keySet());
-        differingPeers.addAll(differing.keySet());
+        Map<Long, Checkpoint> differing = exchange.compare(own);
         if (rollout.update(members())) {
             history.hurry();
         }
         if (!differing.isEmpty()) {
             onDifference(own, differing);
-        } else if (differingPeers.isEmpty()) {
+        } else if (!exchange.hasDifferences()) {
             quarantined = false;
             difference = null;
         }
     }
 
-    private void explain(CheckpointHistory.Own own, long peer, boolean portable) {
-        if (own.explainedTo().add(peer)) {
-            Payload trail = own.trail().encode(own.checkpoint().index(), portable);
-            Checkpoint detailed =
-                    own.checkpoint().withTrail(trail.size() > context.chunkBytes() ? Payload.EMPTY : trail);
-            context.send(peer, reportOf(detailed));
-        }
-    }
-
     private void onDifference(CheckpointHistory.Own own, Map<Long, Checkpoint> differing) {
-        differsAt = Math.max(differsAt, own.checkpoint().index());
         if (difference == null) {
             report(own, differing);
         }

@@ -1,0 +1,134 @@
+package io.muster.node.divergence;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Membership;
+import io.muster.raft.Payload;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Sends the checkpoints of one replica to all members, and compares them with those that the members send. Replicas
+ * with different classes compare only results, because an added field changes the digest.
+ */
+@ConfinedTo("apply")
+final class CheckpointExchange {
+    private final DivergenceContext context;
+    private final CheckpointHistory history;
+    private final Rollout rollout;
+    private final long self;
+    private final long release;
+    private final long build;
+    private final Map<Long, TreeMap<Long, Checkpoint>> reports = new TreeMap<>();
+    // The peers that differed when they were compared last.
+    private final Set<Long> differingPeers = new TreeSet<>();
+    private long differsAt;
+
+    CheckpointExchange(DivergenceContext context, CheckpointHistory history, Rollout rollout, long self, long release) {
+        this.context = context;
+        this.history = history;
+        this.rollout = rollout;
+        this.self = self;
+        this.release = release;
+        this.build = context.builds().build();
+    }
+
+    void publish(CheckpointHistory.Own own, Membership members) {
+        for (Membership.Member member : members.members()) {
+            if (differingPeers.contains(member.key()) && rollout.runsSameBuild(member.key())) {
+                // The peer may have been repaired or restarted. A trail makes it send the digest that proves this.
+                explain(own, member.key(), false);
+            } else if (member.key() != self) {
+                send(member.key(), own.checkpoint());
+            }
+        }
+    }
+
+    void send(long peer, Checkpoint checkpoint) {
+        context.send(peer, new PeerMessage.Report(release, checkpoint, build, rollout.writes()));
+    }
+
+    /** Keeps a peer's checkpoint. Returns false if it was ignored. */
+    boolean onReport(long peer, PeerMessage.Report report, boolean hasActiveRelease) {
+        boolean sameClasses = report.release() == release;
+        boolean sameBuild = sameClasses && report.build() == build;
+        // A handler of plain bytes declares by its number that it is not comparable.
+        if (build == 0 ? !sameClasses : !sameBuild && hasActiveRelease) {
+            reports.remove(peer);
+            return false;
+        }
+        if (reports.size() >= Membership.MEMBERS_MAX && !reports.containsKey(peer)) {
+            return false;
+        }
+        TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, key -> new TreeMap<>());
+        if (sameBuild != rollout.runsSameBuild(peer)) {
+            latest.clear();
+        }
+        rollout.onReport(peer, sameBuild, report.writes());
+        if (sameBuild && report.checkpoint().trail() != null) {
+            history.requestDigest();
+        }
+        // An older Muster version explains nothing to a replica with other classes.
+        boolean silent = !sameClasses && report.build() == 0;
+        Checkpoint theirs = report.checkpoint().comparable(sameClasses);
+        latest.put(theirs.index(), silent ? theirs.withTrail(Payload.EMPTY) : theirs);
+        if (latest.size() > CheckpointHistory.KEPT) {
+            latest.pollFirstEntry();
+        }
+        return true;
+    }
+
+    /** Returns the checkpoints of the peers that differ from this replica's at its index. */
+    Map<Long, Checkpoint> compare(CheckpointHistory.Own own) {
+        Checkpoint mine = own.checkpoint();
+        Map<Long, Checkpoint> differing = new TreeMap<>();
+
+        for (Map.Entry<Long, TreeMap<Long, Checkpoint>> each : reports.entrySet()) {
+            Checkpoint theirs = each.getValue().get(mine.index());
+            if (theirs != null
+                    && mine.index() >= differsAt
+                    && (mine.stateDiffers(theirs) || mine.stateAgrees(theirs))) {
+                rollout.onCompared(each.getKey(), mine.stateAgrees(theirs));
+            }
+            if (theirs != null && (mine.resultsDiffer(theirs) || mine.stateDiffers(theirs))) {
+                explain(own, each.getKey(), theirs.portable() != null);
+                // The peer sees the same difference and sends its trail, which names the first differing entry.
+                if (theirs.trail() != null || !mine.resultsDiffer(theirs)) {
+                    differing.put(each.getKey(), theirs);
+                }
+            } else if (theirs != null && mine.stateAgrees(theirs) && mine.index() >= differsAt) {
+                differingPeers.remove(each.getKey());
+            }
+        }
+        differingPeers.retainAll(reports.keySet());
+        differingPeers.addAll(differing.keySet());
+        if (!differing.isEmpty()) {
+            differsAt = Math.max(differsAt, mine.index());
+        }
+        return differing;
+    }
+
+    private void explain(CheckpointHistory.Own own, long peer, boolean portable) {
+        if (own.explainedTo().add(peer)) {
+            Payload trail = own.trail().encode(own.checkpoint().index(), portable);
+            send(peer, own.checkpoint().withTrail(trail.size() > context.chunkBytes() ? Payload.EMPTY : trail));
+        }
+    }
+
+    boolean hasDifferences() {
+        return !differingPeers.isEmpty();
+    }
+
+    void forgetDifferences() {
+        differingPeers.clear();
+    }
+
+    void forgetReports() {
+        reports.clear();
+    }
+
+    void retain(Membership members) {
+        reports.keySet().removeIf(peer -> members.member(peer) == null);
+    }
+}
