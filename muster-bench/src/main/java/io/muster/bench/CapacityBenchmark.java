@@ -10,6 +10,7 @@ import io.muster.service.entity.Rpc;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowOptions;
+import io.muster.testing.files.FileTrees;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
 import java.lang.management.ManagementFactory;
@@ -18,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -121,11 +121,7 @@ public final class CapacityBenchmark {
         } finally {
             benchmark.stop();
             benchmark.ports.forEach(FreePort::close);
-            try (Stream<Path> files = Files.walk(benchmark.directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            FileTrees.delete(benchmark.directory);
         }
     }
 

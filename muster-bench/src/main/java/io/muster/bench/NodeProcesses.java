@@ -1,11 +1,11 @@
 package io.muster.bench;
 
 import io.muster.MusterNode;
+import io.muster.testing.files.FileTrees;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -69,11 +69,7 @@ final class NodeProcesses {
 
     static void clear(Path directory) throws IOException {
         if (Files.exists(directory)) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            FileTrees.delete(directory);
         }
         Files.createDirectories(directory);
     }

@@ -11,18 +11,16 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
-import java.io.IOException;
+import io.muster.testing.files.FileTrees;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 
 /**
  * Measures a workflow with ten times the long waits, and the restart of one node with many closed workflows. A shard
@@ -90,7 +88,7 @@ public final class WorkflowGrowthBenchmark {
                 restarts(directory, closed, fillSeconds);
             }
         } finally {
-            delete(directory);
+            FileTrees.delete(directory);
         }
     }
 
@@ -213,13 +211,5 @@ public final class WorkflowGrowthBenchmark {
 
     private static double secondsSince(long nanos) {
         return (System.nanoTime() - nanos) / 1e9;
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 }

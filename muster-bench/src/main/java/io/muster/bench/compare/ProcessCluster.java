@@ -1,5 +1,6 @@
 package io.muster.bench.compare;
 
+import io.muster.testing.files.FileTrees;
 import io.muster.testing.proxy.FreePort;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -167,11 +167,7 @@ final class ProcessCluster implements AutoCloseable {
 
     private void deleteData() throws IOException {
         Path data = Files.createDirectories(directory.resolve("data"));
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTrees.delete(data);
     }
 
     @Override

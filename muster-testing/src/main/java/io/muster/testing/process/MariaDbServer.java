@@ -1,5 +1,6 @@
 package io.muster.testing.process;
 
+import io.muster.testing.files.FileTrees;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -145,12 +145,6 @@ public final class MariaDbServer implements AutoCloseable {
     public void close() {
         stop();
         port.close();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        FileTrees.delete(directory);
     }
 }

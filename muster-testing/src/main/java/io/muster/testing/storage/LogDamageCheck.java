@@ -7,6 +7,7 @@ import io.muster.log.LogFailedException;
 import io.muster.log.LogStore;
 import io.muster.raft.HardState;
 import io.muster.raft.Write;
+import io.muster.testing.files.FileTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -112,11 +112,7 @@ final class LogDamageCheck {
     }
 
     private RandomAccessFile freshCopy(Path file) throws IOException {
-        try (Stream<Path> all = Files.walk(Directories.make(copy))) {
-            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(each);
-            }
-        }
+        FileTrees.delete(Directories.make(copy));
         return new RandomAccessFile(
                 Directories.copy(original, copy).resolve(file).toFile(), "rw");
     }

@@ -1,20 +1,15 @@
 package io.muster.testing.process.nemesis;
 
+import io.muster.testing.files.FileTrees;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Deletes a node's data directory and restarts it with the same id while all other nodes are healthy. Without operator
@@ -35,7 +30,7 @@ public record Wipe(String node) implements Nemesis {
     public Strike strike(Scene scene) {
         NodeProcess victim = scene.cluster().node(node);
         Kill.kill(victim);
-        int files = delete(victim.data());
+        int files = FileTrees.delete(victim.data());
         Scene.demand(files > 0 && !Files.exists(victim.data()), "node " + node + " had no data to lose");
         scene.progress().await(Target.WRITES);
         long begun = System.nanoTime();
@@ -59,17 +54,5 @@ public record Wipe(String node) implements Nemesis {
         Await.until("a node logs: " + told, TIMEOUT, () -> since.entrySet().stream()
                 .anyMatch(other ->
                         other.getKey().firstLine(told, other.getValue()).isPresent()));
-    }
-
-    static int delete(Path directory) {
-        try (Stream<Path> all = Files.walk(directory)) {
-            List<Path> paths = all.sorted(Comparator.reverseOrder()).toList();
-            for (Path path : paths) {
-                Files.delete(path);
-            }
-            return paths.size();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot wipe " + directory, e);
-        }
     }
 }

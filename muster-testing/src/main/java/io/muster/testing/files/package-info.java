@@ -1,0 +1,9 @@
+/**
+ * File operations of the test kit and the benchmarks.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.testing.files;
+
+import org.jspecify.annotations.NullMarked;
