@@ -49,7 +49,7 @@ final class CheckpointExchange {
         context.send(peer, new PeerMessage.Report(release, checkpoint, build, rollout.writes()));
     }
 
-    /** Keeps a peer's checkpoint. Returns false if it was ignored. */
+    /** Keeps a peer's checkpoint. Returns whether it must be compared. */
     boolean onReport(long peer, PeerMessage.Report report, boolean hasActiveRelease) {
         boolean sameClasses = report.release() == release;
         boolean sameBuild = sameClasses && report.build() == build;
@@ -72,11 +72,14 @@ final class CheckpointExchange {
         // An older Muster version explains nothing to a replica with other classes.
         boolean silent = !sameClasses && report.build() == 0;
         Checkpoint theirs = report.checkpoint().comparable(sameClasses);
-        latest.put(theirs.index(), silent ? theirs.withTrail(Payload.EMPTY) : theirs);
+        Checkpoint kept = silent ? theirs.withTrail(Payload.EMPTY) : theirs;
+        boolean repeated = kept.equals(latest.put(kept.index(), kept));
         if (latest.size() > CheckpointHistory.KEPT) {
             latest.pollFirstEntry();
         }
-        return true;
+        // Comparing an earlier index again would renew a difference that has ended since.
+        CheckpointHistory.Own last = history.latest();
+        return !repeated || last == null || kept.index() >= last.checkpoint().index();
     }
 
     /** Returns the checkpoints of the peers that differ from this replica's at its index. */

@@ -115,9 +115,11 @@ final class CheckpointHistory {
     /**
      * Hashes the state of a group that receives no writes, and returns the hashes to compare with other replicas.
      * Returns null if the state was hashed too recently or the hashes have not changed.
+     *
+     * @param repeats whether to return unchanged hashes too, while this replica or a peer knows of a difference
      */
     @Nullable
-    Own takeIdle() {
+    Own takeIdle(boolean repeats) {
         if (context.now() - digestedAt < Math.max(SECOND_NANOS, hurried ? 0 : pauseNanos())) {
             return null;
         }
@@ -126,9 +128,11 @@ final class CheckpointHistory {
         if (last == null || last.checkpoint.index() != state.lastIndex()) {
             return take(true);
         }
+        // A peer that has restarted or lost a message learns only from a repetition what it must answer.
+        boolean wanted = repeats && (suspicious || requested);
         Checkpoint old = last.checkpoint;
         Checkpoint fresh = new Checkpoint(old.index(), old.from(), old.results(), digest(), null, old.portable());
-        return fresh.equals(old) ? null : keep(new Own(fresh, last.trail, new HashSet<>()));
+        return fresh.equals(old) && !wanted ? null : keep(new Own(fresh, last.trail, new HashSet<>()));
     }
 
     /** Lifts the restrictions on an expensive state for one digest, because a peer has seen a difference. */

@@ -230,7 +230,8 @@ public final class DivergenceDetector {
             abandonRepair();
         }
         if (lastTicked == state.lastIndex() && hasPeers()) {
-            publish(history.takeIdle());
+            // A repetition during a rollout or an adoption would report differences that are about to end.
+            publish(history.takeIdle(!rollout.isUnsettled()));
         }
         lastTicked = state.lastIndex();
         return false;

@@ -27,11 +27,11 @@ class QuarantineTest {
     private static final long N3 = NodeKey.of("n3");
 
     private final GroupStateMachine state = new GroupStateMachine("g", new Journal());
+    private final AtomicLong clock = new AtomicLong();
 
     private DivergenceDetector detectorAtTheFirstCheckpoint() {
         MusterConfig config = MusterConfig.read(Map.of("muster.node.id", "n1")::get, List.of())
                 .orThrow();
-        AtomicLong clock = new AtomicLong();
         state.compareWithPeers(new DivergenceContext(
                 "g",
                 config,
@@ -42,11 +42,15 @@ class QuarantineTest {
                 () -> 0,
                 BuildHistory.none(),
                 null));
+        return detectorAt(1);
+    }
+
+    private DivergenceDetector detectorAt(long index) {
         Payload members =
                 InitialVoters.of(List.of("n1", "n2", "n3")).membership().encode();
-        state.apply(List.of(new Entry(1, 1, EntryKind.CONFIG, members)), () -> {});
+        state.apply(List.of(new Entry(index, 1, EntryKind.CONFIG, members)), () -> {});
         DivergenceDetector detector = state.detector();
-        clock.set(5_000_000_000L);
+        clock.addAndGet(5_000_000_000L);
         detector.tick(1);
         detector.tick(1);
         return detector;
@@ -64,6 +68,24 @@ class QuarantineTest {
         detector.onMessage(N3, report(0));
         NotReadyException refusal = assertThrows(NotReadyException.class, () -> state.read(() -> "served", 0));
         assertTrue(refusal.getMessage().contains("MUSTER-0608"), refusal::getMessage);
+    }
+
+    private static Payload agreementAt(long index) {
+        return new PeerMessage.Report(0, new Checkpoint(index, 0, 0, new Journal().digest(), null)).encode();
+    }
+
+    @Test
+    void laggingPeerThatRepeatsItsCheckpointDoesNotRenewADifferenceThatHasEnded() {
+        DivergenceDetector detector = detectorAtTheFirstCheckpoint();
+        detector.onMessage(N2, agreementAt(1));
+        detector.onMessage(N3, report(0));
+        assertTrue(state.divergence().startsWith("MUSTER-0608"));
+        detectorAt(2).onMessage(N3, agreementAt(2));
+        assertNull(state.divergence());
+
+        detector.onMessage(N2, agreementAt(1));
+
+        assertNull(state.divergence());
     }
 
     @Test

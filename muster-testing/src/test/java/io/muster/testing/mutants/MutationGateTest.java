@@ -75,7 +75,7 @@ class MutationGateTest {
     }
 
     /** The number of mutants in mutants.txt, so that none is dropped unnoticed. */
-    private static final int CATALOGUE = 214;
+    private static final int CATALOGUE = 217;
 
     @Test
     void theIdsOfThePlantedBugsAreConsecutive() throws IOException {
