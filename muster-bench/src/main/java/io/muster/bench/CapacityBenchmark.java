@@ -10,7 +10,7 @@ import io.muster.service.entity.Rpc;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowOptions;
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
 import java.lang.management.ManagementFactory;
@@ -121,7 +121,7 @@ public final class CapacityBenchmark {
         } finally {
             benchmark.stop();
             benchmark.ports.forEach(FreePort::close);
-            FileTrees.delete(benchmark.directory);
+            Directories.delete(benchmark.directory);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.muster.bench;
 
 import io.muster.MusterNode;
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ final class NodeProcesses {
 
     static void clear(Path directory) throws IOException {
         if (Files.exists(directory)) {
-            FileTrees.delete(directory);
+            Directories.delete(directory);
         }
         Files.createDirectories(directory);
     }

@@ -11,7 +11,7 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +88,7 @@ public final class WorkflowGrowthBenchmark {
                 restarts(directory, closed, fillSeconds);
             }
         } finally {
-            FileTrees.delete(directory);
+            Directories.delete(directory);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.muster.bench.compare;
 
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import io.muster.testing.proxy.FreePort;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -167,7 +167,7 @@ final class ProcessCluster implements AutoCloseable {
 
     private void deleteData() throws IOException {
         Path data = Files.createDirectories(directory.resolve("data"));
-        FileTrees.delete(data);
+        Directories.delete(data);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.muster.testing.process;
 
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -145,6 +145,6 @@ public final class MariaDbServer implements AutoCloseable {
     public void close() {
         stop();
         port.close();
-        FileTrees.delete(directory);
+        Directories.delete(directory);
     }
 }

@@ -7,7 +7,7 @@ import io.muster.log.LogFailedException;
 import io.muster.log.LogStore;
 import io.muster.raft.HardState;
 import io.muster.raft.Write;
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -112,7 +112,7 @@ final class LogDamageCheck {
     }
 
     private RandomAccessFile freshCopy(Path file) throws IOException {
-        FileTrees.delete(Directories.make(copy));
+        Directories.delete(Directories.make(copy));
         return new RandomAccessFile(
                 Directories.copy(original, copy).resolve(file).toFile(), "rw");
     }

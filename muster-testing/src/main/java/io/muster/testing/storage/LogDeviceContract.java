@@ -14,6 +14,7 @@ import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
+import io.muster.testing.files.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -12,6 +12,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.HardState;
 import io.muster.raft.Restored;
 import io.muster.raft.Write;
+import io.muster.testing.files.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.muster.snapshot.SnapshotDamagedException;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
+import io.muster.testing.files.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.muster.testing.process.nemesis;
 
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
@@ -53,7 +53,7 @@ public record FlippedBit(double part) implements Nemesis {
                     "node " + victim.id() + " did not report the damage at " + where);
             Scene.demand(segment.isIn(aside.resolve("log")), "node " + victim.id() + " modified the damaged " + name);
             // Delete the damaged files as an operator would. Otherwise the node would not repair itself again.
-            FileTrees.delete(aside);
+            Directories.delete(aside);
         } else {
             Scene.demand(part > PROVEN, "node " + victim.id() + " continued despite damage at " + where);
         }

@@ -1,6 +1,6 @@
 package io.muster.testing.process.nemesis;
 
-import io.muster.testing.files.FileTrees;
+import io.muster.testing.files.Directories;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
@@ -30,7 +30,7 @@ public record Wipe(String node) implements Nemesis {
     public Strike strike(Scene scene) {
         NodeProcess victim = scene.cluster().node(node);
         Kill.kill(victim);
-        int files = FileTrees.delete(victim.data());
+        int files = Directories.delete(victim.data());
         Scene.demand(files > 0 && !Files.exists(victim.data()), "node " + node + " had no data to lose");
         scene.progress().await(Target.WRITES);
         long begun = System.nanoTime();
