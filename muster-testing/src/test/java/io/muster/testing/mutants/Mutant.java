@@ -1,12 +1,15 @@
 package io.muster.testing.mutants;
 
+import io.muster.testing.mutants.Sources.Source;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A production class with a deliberate bug.
@@ -14,21 +17,25 @@ import java.util.Map;
  * @param id the id in the catalogue, such as MU13 or MS7
  * @param fault a one-sentence description of the bug
  * @param edits the source changes that introduce the bug
- * @param tests unit tests that may find it
+ * @param tests unit tests that may find it, with qualified class names
  * @param shows the script that must find it, at most one
  */
 record Mutant(String id, String fault, List<Edit> edits, List<String> tests, List<String> shows) {
     /**
      * A replacement of consecutive lines in a source file.
      *
-     * @param module directory of the Maven module
-     * @param type name of the class
+     * @param name the simple name of the class
      * @param before the original lines, without indentation
      * @param after the replacement lines
      */
-    record Edit(String module, String type, List<String> before, List<String> after) {
-        Path source() {
-            return Path.of("..", module, "src/main/java", type.replace('.', '/') + ".java");
+    record Edit(String name, List<String> before, List<String> after) {
+        /** Returns the indexes at which the original lines begin. */
+        List<Integer> placesIn(List<String> lines) {
+            List<String> stripped = lines.stream().map(String::strip).toList();
+            return IntStream.rangeClosed(0, lines.size() - before.size())
+                    .filter(at -> stripped.subList(at, at + before.size()).equals(before))
+                    .boxed()
+                    .toList();
         }
     }
 
@@ -48,7 +55,11 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
                 throw new IllegalArgumentException("line " + (i + 1) + " of the mutants means nothing here: " + line);
             }
         }
+        Set<String> ids = new HashSet<>();
         for (Mutant mutant : mutants) {
+            if (!ids.add(mutant.id)) {
+                throw new IllegalArgumentException("two mutants have the id " + mutant.id);
+            }
             if (mutant.edits.isEmpty()) {
                 throw new IllegalArgumentException(mutant.id + " changes nothing");
             }
@@ -59,8 +70,7 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
     /** A mutant that is being parsed. */
     private static final class Draft {
         private final Mutant mutant;
-        private String module = "";
-        private String type = "";
+        private String name = "";
         private boolean replacing = true;
 
         Draft(String id, String fault) {
@@ -68,17 +78,18 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
         }
 
         boolean take(String line) {
-            if (line.startsWith("in ") && line.split(" ", -1).length == 3) {
-                module = line.split(" ", -1)[1];
-                type = line.split(" ", -1)[2];
+            if (line.startsWith("in ") && line.split(" ", -1).length == 2) {
+                name = line.substring(3);
                 replacing = true;
             } else if (line.startsWith("shows ")) {
                 mutant.shows.add("script " + line.substring(6));
             } else if (line.startsWith("tests ")) {
-                mutant.tests.addAll(List.of(line.substring(6).split(" ", -1)));
-            } else if (line.startsWith("- ") && !type.isEmpty()) {
+                for (String test : line.substring(6).split(" ", -1)) {
+                    mutant.tests.add(Sources.TESTS.qualify(test));
+                }
+            } else if (line.startsWith("- ") && !name.isEmpty()) {
                 if (replacing || mutant.edits.isEmpty()) {
-                    mutant.edits.add(new Edit(module, type, new ArrayList<>(), new ArrayList<>()));
+                    mutant.edits.add(new Edit(name, new ArrayList<>(), new ArrayList<>()));
                     replacing = false;
                 }
                 mutant.edits.getLast().before.add(line.substring(2).strip());
@@ -100,27 +111,51 @@ record Mutant(String id, String fault, List<Edit> edits, List<String> tests, Lis
     Map<String, String> sources() throws IOException {
         Map<String, List<String>> changed = new LinkedHashMap<>();
         for (Edit edit : edits) {
-            List<String> lines = changed.get(edit.type);
+            Source source = sourceOf(edit);
+            List<String> lines = changed.get(source.type());
             if (lines == null) {
-                lines = Files.readAllLines(edit.source());
+                lines = Files.readAllLines(source.file());
             }
-            changed.put(edit.type, apply(edit, lines));
+            changed.put(source.type(), apply(edit, lines));
         }
         Map<String, String> sources = new LinkedHashMap<>();
         changed.forEach((type, lines) -> sources.put(type, String.join("\n", lines)));
         return sources;
     }
 
-    private List<String> apply(Edit edit, List<String> lines) {
-        List<Integer> places = new ArrayList<>();
-        for (int at = 0; at + edit.before.size() <= lines.size(); at++) {
-            List<String> there = lines.subList(at, at + edit.before.size());
-            if (there.stream().map(String::strip).toList().equals(edit.before)) {
-                places.add(at);
+    /** Returns whether the mutant changes a class of the module. */
+    boolean changes(String module) throws IOException {
+        for (Edit edit : edits) {
+            if (sourceOf(edit).module().equals(module)) {
+                return true;
             }
         }
+        return false;
+    }
+
+    /** Returns the class of an edit. If several have its name, that is the one with the original lines. */
+    private Source sourceOf(Edit edit) throws IOException {
+        List<Source> named = Sources.MAIN.named(edit.name);
+        if (named.size() == 1) {
+            return named.getFirst();
+        }
+        List<Source> matching = new ArrayList<>();
+        for (Source source : named) {
+            if (!edit.placesIn(Files.readAllLines(source.file())).isEmpty()) {
+                matching.add(source);
+            }
+        }
+        if (matching.size() != 1) {
+            throw new IllegalStateException(id + ": " + matching.size() + " of " + named.size() + " classes named "
+                    + edit.name + " have these lines, not one; correct the name or the lines: " + edit.before);
+        }
+        return matching.getFirst();
+    }
+
+    private List<String> apply(Edit edit, List<String> lines) {
+        List<Integer> places = edit.placesIn(lines);
         if (places.size() != 1) {
-            throw new IllegalStateException(id + ": these lines occur " + places.size() + " times in " + edit.type
+            throw new IllegalStateException(id + ": these lines occur " + places.size() + " times in " + edit.name
                     + ", not once; the source has changed, so write the mutant anew: " + edit.before);
         }
         List<String> result = new ArrayList<>(lines.subList(0, places.getFirst()));

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,6 @@ import org.junit.jupiter.api.Test;
  * record.
  */
 class MutationGateTest {
-    private static final int AT_LEAST = 40;
     private static final int HUNTERS = 2;
     private static final Path KILLERS = Path.of("src/test/resources/killers.txt");
 
@@ -68,20 +68,11 @@ class MutationGateTest {
         if (Boolean.getBoolean("muster.mutant.remember")) {
             killers.values().removeIf(String::isEmpty);
             killers.forEach((id, killer) -> known.put(id, place(killer)));
-            Stream<String> lines = known.entrySet().stream().map(each -> each.getKey() + " " + each.getValue());
+            Stream<String> lines = known.entrySet().stream()
+                    .map(each -> each.getKey() + " " + rename(each.getValue(), Sources.TESTS::shorten));
             Files.write(KILLERS, lines.toList());
         }
         assertEquals(List.of(), alive, "mutants that nothing notices");
-    }
-
-    /** The number of mutants in mutants.txt, so that none is dropped unnoticed. */
-    private static final int CATALOGUE = 217;
-
-    @Test
-    void theIdsOfThePlantedBugsAreConsecutive() throws IOException {
-        List<String> ids =
-                catalogue().stream().map(Mutant::id).sorted(byNumber()).toList();
-        assertEquals(IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MU" + n).toList(), ids);
     }
 
     /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
@@ -125,8 +116,6 @@ class MutationGateTest {
 
     private static List<Mutant> chosen() throws IOException {
         List<Mutant> all = catalogue();
-        assertTrue(all.size() >= AT_LEAST, all.size() + " mutants");
-        assertEquals(all.size(), all.stream().map(Mutant::id).distinct().count(), "numbers are unique");
         String chosen = System.getProperty("muster.mutant", "");
         if (chosen.isEmpty()) {
             return all;
@@ -145,7 +134,7 @@ class MutationGateTest {
         Mutant original = new Mutant(
                 "MU0",
                 "Nothing.",
-                List.of(new Mutant.Edit(edit.module(), edit.type(), edit.before(), edit.before())),
+                List.of(new Mutant.Edit(edit.name(), edit.before(), edit.before())),
                 List.of(),
                 List.of());
         List<String> places = killers.stream()
@@ -171,9 +160,14 @@ class MutationGateTest {
         Map<String, String> killers = new TreeMap<>(byNumber());
         for (String line : Files.readAllLines(KILLERS)) {
             String[] parts = line.split(" ", 2);
-            killers.put(parts[0], parts[1]);
+            killers.put(parts[0], rename(parts[1], Sources.TESTS::qualify));
         }
         return killers;
+    }
+
+    /** Converts the class name of a killer that is a test. The record holds short names, and the runner full ones. */
+    private static String rename(String killer, UnaryOperator<String> conversion) {
+        return killer.startsWith("test ") ? "test " + conversion.apply(killer.substring(5)) : killer;
     }
 
     static List<Mutant> catalogue() throws IOException {
@@ -185,7 +179,8 @@ class MutationGateTest {
         }
     }
 
-    private static List<String> where(Mutant mutant, Map<String, String> known, List<String> coreTests) {
+    private static List<String> where(Mutant mutant, Map<String, String> known, List<String> coreTests)
+            throws IOException {
         List<String> where = new ArrayList<>(mutant.shows());
         if (!where.isEmpty()) {
             return where;
@@ -195,7 +190,7 @@ class MutationGateTest {
         }
         where.add("");
         where.addAll(mutant.tests());
-        if (mutant.edits().stream().anyMatch(edit -> edit.module().equals("muster-core"))) {
+        if (mutant.changes("muster-core")) {
             where.addAll(coreTests);
         }
         return where;

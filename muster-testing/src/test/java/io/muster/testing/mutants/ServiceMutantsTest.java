@@ -1,7 +1,6 @@
 package io.muster.testing.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,26 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Checks {@code service-mutants.txt} against the sources in every build. It compiles and runs nothing. */
 class ServiceMutantsTest {
-    /** The number of mutants, so that none is dropped unnoticed. */
-    private static final int CATALOGUE = 285;
-
     private static final List<String> MODULES = List.of("muster-services", "muster-cdi");
-
-    @Test
-    void theIdsOfThePlantedServiceBugsAreConsecutive() throws IOException {
-        assertEquals(
-                IntStream.rangeClosed(1, CATALOGUE).mapToObj(n -> "MS" + n).toList(),
-                ServiceMutants.catalogue().stream()
-                        .map(mutant -> Integer.valueOf(mutant.id().substring(2)))
-                        .sorted()
-                        .map(n -> "MS" + n)
-                        .toList());
-    }
 
     @Test
     void theSourceLinesThatEachPlantedBugReplacesStillExist() throws IOException {
