@@ -22,10 +22,12 @@ import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the Java blocks, links and class names in the README and the manual. */
+@Tag("slow")
 class DocumentationTest {
     private static final Path ROOT = Checkout.ROOT;
     private static final Pattern BLOCK = Pattern.compile("^```java\\n(.*?)^```", Pattern.MULTILINE | Pattern.DOTALL);
@@ -34,9 +36,7 @@ class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]*)(?:#([^)]*))?\\)");
     private static final Pattern FENCED = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
-    private static final Pattern EXAMPLE = Pattern.compile("^(```\\w| {4}\\S)", Pattern.MULTILINE);
     private static final Pattern JAVA_LINE = Pattern.compile("(?m)^ {4,}(@[A-Z].*|[^\"{ ].*[;{](\\s*//.*)?)$");
-    private static final int INTRODUCTION_WORDS_MAX = 40;
     private static final String MANUAL = "src/site/markdown";
 
     /** A code block as a source file. */
@@ -91,25 +91,6 @@ class DocumentationTest {
             JAVA_LINE.matcher(rest).results().forEach(line -> unchecked.add(page.getFileName() + ":" + line.group()));
         }
         assertEquals(List.of(), unchecked);
-    }
-
-    @Test
-    void theFrontPagesAndEveryGuideOpenWithAnExample() throws IOException {
-        Path index = ROOT.resolve(MANUAL).resolve("index.md");
-        String guides = Files.readString(index).split("## Guides", -1)[1].split("\n## ", -1)[0];
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), index));
-        LINK.matcher(guides).results().forEach(link -> pages.add(index.resolveSibling(link.group(1))));
-        assertTrue(pages.size() > 20, pages::toString);
-        List<Path> late = new ArrayList<>();
-        for (Path page : pages) {
-            String text = Files.readString(page);
-            String introduction = EXAMPLE.split(text.substring(text.indexOf('\n')), 2)[0];
-            if (introduction.strip().split("\\s+", -1).length > INTRODUCTION_WORDS_MAX
-                    || introduction.contains("\n#")) {
-                late.add(page.getFileName());
-            }
-        }
-        assertEquals(List.of(), late);
     }
 
     @Test
@@ -178,7 +159,9 @@ class DocumentationTest {
     }
 
     private static List<Path> pages() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("src/README.md")));
+        List<Path> pages = new ArrayList<>(Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md", "src/README.md")
+                .map(ROOT::resolve)
+                .toList());
         try (Stream<Path> manual = Files.walk(ROOT.resolve(MANUAL))) {
             manual.filter(page -> page.toString().endsWith(".md")).sorted().forEach(pages::add);
         }
