@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * released with its own selection of the fields.
  */
 public record StatusReport(ClusterStatus status) {
-    /** Returns all components of the status, for {@code /muster/status} of the management server. */
+    /** Returns all components and the version of Muster, for {@code /muster/status} of the management server. */
     public Map<String, @Nullable Object> components() {
         Map<String, @Nullable Object> fields = Json.fields(status);
         // As text: a number of 64 bits does not survive a JSON reader that keeps doubles.
         fields.put("digest", HexFormat.of().toHexDigits(status.digest()));
+        fields.put("musterVersion", MusterVersion.CURRENT);
         for (String message : List.of("reason", "failure", "warning")) {
             if (fields.get(message) instanceof String text) {
                 fields.put(message, Redaction.withoutPaths(text));
@@ -38,7 +39,7 @@ public record StatusReport(ClusterStatus status) {
         Map<String, @Nullable Object> fields = select(
                 all,
                 "nodeId role term leaderId members commitIndex appliedIndex lastIndex snapshotIndex digest group phase"
-                        + " lagMillis quorumContactMillis failuresTolerated reason warning");
+                        + " lagMillis quorumContactMillis failuresTolerated musterVersion reason warning");
         fields.remove("warning", null);
         release.ifPresent(known -> fields.put("release", summary(known)));
         return fields;

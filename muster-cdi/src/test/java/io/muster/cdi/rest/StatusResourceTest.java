@@ -50,8 +50,8 @@ class StatusResourceTest {
                         + "\"commitIndex\":9,\"appliedIndex\":8,\"lastIndex\":9,\"snapshotIndex\":0,"
                         + "\"digest\":\"ffffffffffffffff\",\"group\":\"default\","
                         + "\"phase\":\"RUNNING\",\"lagMillis\":0,\"quorumContactMillis\":0,\"failuresTolerated\":0,"
-                        + "\"reason\":null}",
-                StatusResource.json(status, Optional.empty()));
+                        + "\"musterVersion\":\"1.2.3\",\"reason\":null}",
+                StatusResource.json(status, Optional.empty()).replaceFirst("\\d+\\.\\d+\\.\\d+[^\"]*", "1.2.3"));
 
         ReleaseStatus release = new ReleaseStatus(
                 "default",
