@@ -72,9 +72,10 @@ case "${1:-peers}" in
     state) program=StateBenchmark; flags=-Xmx256m ;;
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
 esac
+# The pattern is relative, because this file is read as Latin-1.
 cat >"$here/target/logging.properties" <<PROPERTIES
 handlers=java.util.logging.FileHandler
-java.util.logging.FileHandler.pattern=$here/target/bench.log
+java.util.logging.FileHandler.pattern=muster-bench/target/bench.log
 java.util.logging.FileHandler.formatter=java.util.logging.SimpleFormatter
 PROPERTIES
 # shellcheck disable=SC2086 # The flags are several words.

@@ -174,10 +174,13 @@ for i in $(seq 1 "$nodes"); do
 done
 last=$((http_base + nodes))
 echo "Leader: $(leader)"
+# Quoted, so that the commands below can be pasted also if the path has a space.
+cli=$(printf %q "$root/muster-cli/muster")
+quoted_data=$(printf %q "$data")
 cat <<TXT
 
 Dashboard: http://127.0.0.1:8081/muster/ui
-  Sign in with the token that this command prints: cat $data/token
+  Sign in with the token that this command prints: cat $quoted_data/token
 
 Try:
   curl -X PUT -H 'Content-Type: text/plain' -d hello http://127.0.0.1:8081/kv/greeting
@@ -188,21 +191,21 @@ Try:
   curl http://127.0.0.1:$last/wallets/ann
   curl http://127.0.0.1:$last/singletons/pulse
   curl http://127.0.0.1:$last/schedules/latest/records
-  $root/muster-cli/muster members --url 127.0.0.1:8081 --token-file $data/token
+  $cli members --url 127.0.0.1:8081 --token-file $quoted_data/token
 
 Add a client, which has no disk and no vote, in another terminal:
-  $here/run.sh client
+  $(printf %q "$here/run.sh") client
 
 See the data of a bean, here or in the dashboard's tab Beans:
   curl -H 'Content-Type: application/json' -d '{"balance":100}' http://127.0.0.1:8081/bank/accounts/ann
-  export MUSTER_URL=127.0.0.1:8081 MUSTER_TOKEN=\$(cat $data/token)
-  $root/muster-cli/muster beans get Bank.balances ann
-  $root/muster-cli/muster beans export Bank bank.json
+  export MUSTER_URL=127.0.0.1:8081 MUSTER_TOKEN=\$(cat $quoted_data/token)
+  $cli beans get Bank.balances ann
+  $cli beans export Bank bank.json
 
 Start an order and approve it, see which node runs it, kill that node, and watch the order finish on another:
   curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900,"sleepMs":30000,"approvalMs":60000}' http://127.0.0.1:8081/orders/o1
   curl -H 'Content-Type: application/json' -d '{"approved":true}' http://127.0.0.1:8081/orders/o1/approval
-  grep 'order o1' $data/n*.log
+  grep 'order o1' $quoted_data/n*.log
   kill -9 PID                                           # that node's pid, from above
   curl 'http://127.0.0.1:$last/orders/o1?waitMs=60000'   # or another node that still runs
 
@@ -217,9 +220,9 @@ Let an order fail, find it in the dashboard by customer=42, repair the partner, 
 Let the partner take a charge and lose the answer, and retry the failed job without charging twice:
   curl -X POST http://127.0.0.1:8081/partner/lose-answers
   curl -X PUT -H 'Content-Type: application/json' -d '{"cents":900}' http://127.0.0.1:8081/invoices/i1
-  $root/muster-cli/muster status                        # until it lists the failed job
+  $cli status                        # until it lists the failed job
   curl -X POST http://127.0.0.1:8081/partner/repair
-  $root/muster-cli/muster workflows retry job:invoice i1
+  $cli workflows retry job:invoice i1
   curl http://127.0.0.1:8081/partner/charges/i1
 
 Enqueue jobs, and watch in the dashboard how the small tenant passes the backlog of the big one:

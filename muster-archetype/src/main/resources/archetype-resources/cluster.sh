@@ -92,7 +92,7 @@ start() {
     done
     echo "Write: curl -X POST '127.0.0.1:$((http_base + 1))/stock/A1?count=5'"
     echo "Read:  curl 127.0.0.1:$((http_base + 2))/stock/A1"
-    echo "Stop:  bash $PWD/cluster.sh stop"
+    echo "Stop:  bash $(printf %q "$PWD/cluster.sh") stop"
 }
 
 case ${1:-} in

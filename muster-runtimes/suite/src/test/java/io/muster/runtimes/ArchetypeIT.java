@@ -157,10 +157,12 @@ class ArchetypeIT {
 
     private static Process start(Path in, String... command) throws IOException {
         // The script calls Maven too, and this file gives it the same options.
+        // Its paths are relative, because Maven 3.8 splits the file at each space.
+        Path base = in.relativize(directory);
         Files.writeString(
                 Files.createDirectories(in.resolve(".mvn")).resolve("maven.config"),
                 "--global-settings\n%s\n-Dmaven.repo.local=%s\n"
-                        .formatted(directory.resolve("settings.xml"), directory.resolve("repository")));
+                        .formatted(base.resolve("settings.xml"), base.resolve("repository")));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(in.toFile())
                 .redirectErrorStream(true)
