@@ -47,48 +47,51 @@
             <version>${checkstyle.version}</version>
           </dependency>
         </dependencies>
-        <executions>
-          <execution>
-            <id>style-and-directions</id>
-            <phase>${checkstyle.phase}</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <configuration>
+          <java>
+            <includes>
+              <include>muster-*/src/main/java/**/*.java</include>
+              <include>muster-*/src/test/java/**/*.java</include>
+              <include>muster-runtimes/*/src/*/java/**/*.java</include>
+              <include>muster-runtimes/application/java/**/*.java</include>
+            </includes>
+            <palantirJavaFormat>
+              <version>${palantir-java-format.version}</version>
+            </palantirJavaFormat>
+          </java>
+        </configuration>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- The formatter parses with the JVM that runs Maven, which must be 21 or newer; .ci/run ensures that. -->
     <profile>
-      <id>formatter</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
+      <id>ci</id>
       <build>
         <plugins>
           <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>style-and-directions</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <configuration>
-              <java>
-                <includes>
-                  <include>muster-*/src/main/java/**/*.java</include>
-                  <include>muster-*/src/test/java/**/*.java</include>
-                  <include>muster-runtimes/*/src/*/java/**/*.java</include>
-                  <include>muster-runtimes/application/java/**/*.java</include>
-                </includes>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                </palantirJavaFormat>
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <id>formatted</id>
-                <phase>${spotless.phase}</phase>
+                <phase>process-sources</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>

@@ -42,7 +42,6 @@
     <!-- Fixed, so that the same sources and the same JDKs give the same jars, byte by byte. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
     <javac.lint>all,-processing</javac.lint>
-    <errorprone.unused>@${maven.multiModuleProjectDirectory}/config/errorprone.args</errorprone.unused>
     <!-- The default tests end before the optimizing compiler pays off; the profile deep enables it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
     <!-- The default tests keep every core busy, so the cheapest collector is the fastest. The profile deep uses the JVM's own choice. -->
@@ -53,16 +52,14 @@
     <coverage.agent/>
     <!-- Number of test JVMs; two where tests mostly wait or use a single core. -->
     <test.jvms>1</test.jvms>
-    <!-- The profile deep includes the tests with this tag and runs seed loops at full length. -->
-    <test.excluded.tags>deep</test.excluded.tags>
+    <!-- The profile ci adds the slow tests. The profile deep adds both kinds, and runs seed loops at full length. -->
+    <test.excluded.tags>slow,deep</test.excluded.tags>
     <muster.deep>false</muster.deep>
     <!-- Test output goes to target/*-reports/*-output.txt, unless -Dtest selects tests. -->
     <test.output.to.file>true</test.output.to.file>
     <!-- Failsafe ignores -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <checkstyle.phase>validate</checkstyle.phase>
-    <spotless.phase>verify</spotless.phase>
     <maven.deploy.skip>false</maven.deploy.skip>
 
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
@@ -111,7 +108,8 @@
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
     <dependency-plugin.version>3.9.0</dependency-plugin.version>
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
-    <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
+    <!-- 3.7.0 warns about the rule evaluateBeanshell. -->
+    <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
     <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
     <jar-plugin.version>3.5.0</jar-plugin.version>
@@ -271,7 +269,8 @@
           <configuration>
             <forkCount>${test.jvms}</forkCount>
             <!-- Each test JVM derives its port range from its number. -->
-            <argLine>@{coverage.agent} ${test.jvm.args} -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
+            <!-- MessagePack, Protobuf and Eclipse Serializer use Unsafe, about which JDK 24 and newer would warn. -->
+            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
@@ -308,60 +307,17 @@
           <version>${compiler-plugin.version}</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <proc>none</proc>
             <compilerArgs>
               <!-- The -J options apply if Maven is older than JDK 21 and forks javac. They repeat .mvn/jvm.config. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-Xms512m</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               <arg>-Xlint:${javac.lint}</arg>
               <arg>-Werror</arg>
-              <arg>-Xdoclint:all,-missing</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- Tests are linted, but need no null annotations. -->
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -455,24 +411,177 @@
     </plugins>
   </build>
 
+  <!-- If several active profiles set test.excluded.tags, the last one in this file decides. -->
   <profiles>
-    <!-- All tests: thousands of seeds, mutants, races and faults on real processes. .ci/deep runs them in shards. -->
+    <!-- The linters and the slow tests. lint.xml adds Checkstyle and the formatter. -->
     <profile>
-      <id>deep</id>
+      <id>ci</id>
       <properties>
-        <!-- A JVM and a time limit in seconds for each class, so that a leak or a hang affects no other class. -->
-        <reuseForks>false</reuseForks>
-        <surefire.timeout>1200</surefire.timeout>
-        <failsafe.timeout>1200</failsafe.timeout>
-        <test.excluded.tags/>
-        <test.gc/>
-        <test.jit/>
-        <muster.deep>true</muster.deep>
+        <test.excluded.tags>deep</test.excluded.tags>
+        <!--
+          Checks of Error Prone for libraries that Muster does not use. They can find nothing here, and each one costs time at
+          every method call. Remove a group when its library arrives. They are not in an argument file, because javac would
+          split its path at each space.
+        -->
+        <errorprone.unused>
+          <!-- Android -->
+          -Xep:AndroidInjectionBeforeSuper:OFF -Xep:BundleDeserializationCast:OFF -Xep:FragmentInjection:OFF
+          -Xep:FragmentNotInstantiable:OFF -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF
+          -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF
+          -Xep:WakelockReleasedDangerously:OFF
+          <!-- Dagger and Guice -->
+          -Xep:AssistedInjectAndInjectOnSameConstructor:OFF -Xep:CloseableProvides:OFF -Xep:DaggerProvidesNull:OFF
+          -Xep:EmptySetMultibindingContributions:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF
+          -Xep:GuiceInjectOnFinalField:OFF -Xep:GuiceNestedCombine:OFF -Xep:InjectedConstructorAnnotations:OFF
+          -Xep:MisplacedScopeAnnotations:OFF -Xep:OverridesGuiceInjectableMethod:OFF -Xep:ProvidesMethodOutsideOfModule:OFF
+          -Xep:UnnecessaryQualifier:OFF -Xep:UseBinds:OFF
+          <!-- AutoValue -->
+          -Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF
+          -Xep:AutoValueFinalMethods:OFF -Xep:AutoValueImmutableFields:OFF -Xep:AutoValueSubclassLeaked:OFF
+          -Xep:AvoidValueSetter:OFF -Xep:DoNotMockAutoValue:OFF
+          <!-- Flogger -->
+          -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
+          -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF
+          <!-- Joda-Time -->
+          -Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF
+          -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF
+          -Xep:JodaWithDurationAddedLong:OFF
+          <!-- Mockito -->
+          -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF
+          -Xep:MockitoUsage:OFF -Xep:StaticMockMember:OFF
+          <!-- Truth -->
+          -Xep:ChainedAssertionLosesContext:OFF -Xep:FloatingPointAssertionWithinEpsilon:OFF -Xep:ProtoTruthMixedDescriptors:OFF
+          -Xep:ShouldHaveEvenArgs:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF
+          -Xep:TruthIncompatibleType:OFF
+          <!-- JUnit 3 and 4 -->
+          -Xep:ExtendingJUnitAssert:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF
+          -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4EmptyMethods:OFF
+          -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF
+          -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitAmbiguousTestClass:OFF -Xep:JUnitParameterMethodNotFound:OFF
+          -Xep:ParametersButNotParameterized:OFF -Xep:RuleNotRun:OFF -Xep:TestParametersNotInitialized:OFF
+          -Xep:TheoryButNoTheories:OFF
+          <!-- Guava, which only a test suite and Temporal itself use -->
+          -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF -Xep:CacheLoaderNull:OFF
+          -Xep:CheckNotNullMultipleTimes:OFF -Xep:DistinctVarargsChecker:OFF -Xep:ExpensiveLenientFormatString:OFF
+          -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF
+          -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MissingTestCall:OFF
+          -Xep:MultimapKeys:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF
+          -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:UnnecessaryCheckNotNull:OFF
+          -Xep:UnnecessaryCopy:OFF
+          <!-- Error Prone's own API and annotations -->
+          -Xep:ASTHelpersSuggestions:OFF -Xep:BugPatternNaming:OFF -Xep:CompatibleWithAnnotationMisuse:OFF
+          -Xep:CompileTimeConstant:OFF -Xep:ForOverride:OFF -Xep:FormatStringAnnotation:OFF -Xep:Immutable:OFF
+          -Xep:IncompatibleArgumentType:OFF -Xep:IncompatibleModifiers:OFF -Xep:InjectOnBugCheckers:OFF -Xep:InlineMeSuggester:OFF
+          -Xep:InlineMeValidator:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF
+          -Xep:MissingRefasterAnnotation:OFF -Xep:MissingSuperCall:OFF -Xep:NoCanIgnoreReturnValueOnClasses:OFF
+          -Xep:NonFinalCompileTimeConstant:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:RequiredModifiers:OFF
+          -Xep:RestrictedApi:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
+          -Xep:WithSignatureDiscouraged:OFF
+          <!-- Other libraries -->
+          -Xep:ICCProfileGetInstance:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF
+          -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SwigMemoryLeak:OFF
+        </errorprone.unused>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc>full</proc>
+                <compilerArgs combine.children="append">
+                  <arg>-Xdoclint:all,-missing</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <!-- Tests are linted, but need no null annotations. -->
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${errorprone.unused} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>linters-can-run</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[21,)</version>
+                      <message>The linters need Maven itself on a JDK 21 or newer: set JAVA_HOME to one, or run .ci/lint or .ci/run, which find it.</message>
+                    </requireJavaVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- The linters run inside javac, which would not run on the classes of an earlier build. -->
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-every-class</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- Records what the tests execute. All modules share one file, because higher modules test the lower ones too. -->
     <profile>
       <id>coverage</id>
+      <properties>
+        <test.excluded.tags>deep</test.excluded.tags>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -505,6 +614,31 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>selected-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.tags>deep</test.excluded.tags>
+      </properties>
+    </profile>
+    <!-- All tests: thousands of seeds, mutants, races and faults on real processes. .ci/deep runs them in shards. -->
+    <profile>
+      <id>deep</id>
+      <properties>
+        <!-- A JVM and a time limit in seconds for each class, so that a leak or a hang affects no other class. -->
+        <reuseForks>false</reuseForks>
+        <surefire.timeout>1200</surefire.timeout>
+        <failsafe.timeout>1200</failsafe.timeout>
+        <test.excluded.tags/>
+        <test.gc/>
+        <test.jit/>
+        <muster.deep>true</muster.deep>
+      </properties>
+    </profile>
     <!-- The same application on Helidon, Quarkus, Open Liberty, WildFly, Payara Micro and Weld SE. -->
     <profile>
       <id>runtimes</id>
@@ -518,8 +652,6 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <skipTests>true</skipTests>
-        <checkstyle.phase>none</checkstyle.phase>
-        <spotless.phase>none</spotless.phase>
       </properties>
       <build>
         <pluginManagement>
@@ -530,8 +662,6 @@
                 <execution>
                   <id>default-compile</id>
                   <configuration>
-                    <proc>none</proc>
-                    <annotationProcessorPaths combine.self="override"/>
                     <compilerArgs combine.self="override">
                       <arg>-J-XX:TieredStopAtLevel=1</arg>
                     </compilerArgs>

@@ -37,3 +37,13 @@ find_jdk() {
     done
     echo "$best"
 }
+
+# Exports JAVA_HOME as a JDK >= 21, or ends the script.
+use_jdk() {
+    JAVA_HOME=$(find_jdk)
+    if [ -z "$JAVA_HOME" ]; then
+        echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2
+        exit 1
+    fi
+    export JAVA_HOME
+}

@@ -15,7 +15,7 @@
 
   <!-- A long file may have two jobs. Divide it only if it has. -->
   <module name="FileLength">
-    <property name="severity" value="warning"/>
+    <property name="severity" value="info"/>
     <property name="max" value="500"/>
   </module>
   <module name="LineLength">

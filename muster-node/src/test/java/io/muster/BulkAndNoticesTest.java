@@ -19,9 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bulk writes, notices, the batch hook and the host on a node with real threads. */
+@Tag("slow")
 class BulkAndNoticesTest {
     private static final Duration TIMEOUT = ofSeconds(20);
     private static final WriteOptions OPTIONS = WriteOptions.of(TIMEOUT);

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single node without a configured id, whose data directory was created under another host name. */
+@Tag("slow")
 class HostNameTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String OLD_NAME = "laptop.office.example";

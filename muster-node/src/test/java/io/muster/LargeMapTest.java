@@ -16,11 +16,13 @@ import java.util.NoSuchElementException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the map operations and the frozen views. */
+@Tag("slow")
 class LargeMapTest {
     private static LargeMap<String, Integer> of(int entries) {
         LargeMap<String, Integer> map = new LargeMap<>();

@@ -28,9 +28,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares all exceptions and error codes with the error page, in both directions. */
+@Tag("slow")
 class MusterExceptionTest {
     private static final Path PAGE = Path.of("../src/site/markdown/errors.md");
     private static final Pattern CODE = Pattern.compile("(MUSTER-\\d{4})");

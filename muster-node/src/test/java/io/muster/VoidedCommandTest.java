@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The places in a state machine at which an error can arise, and what a voided command leaves behind. */
+@Tag("slow")
 class VoidedCommandTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final List<String> STORE = new CopyOnWriteArrayList<>();

@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An exception of the application reaches the caller of a write with its class and fields, on every node. */
 @MusterTest(nodes = 3, seed = 7, beans = ApplicationExceptionsTest.Quota.class)
 @SuppressWarnings("serial") // The exceptions are never serialized.
+@Tag("slow")
 class ApplicationExceptionsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 

@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same beans in a member's and in a client's container, on loopback. */
+@Tag("slow")
 class ClientContainerTest {
     private final FreePort port = FreePort.lease();
 

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.MusterTest;
 import io.muster.testing.OnNode;
 import io.muster.testing.Sim;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nobody names the beans, and there is no {@code beans.xml} beside the test. */
 @MusterTest(nodes = 3, seed = 7)
+@Tag("slow")
 class FoundBeansTest {
     /** Stands in the test. */
     @Replicated

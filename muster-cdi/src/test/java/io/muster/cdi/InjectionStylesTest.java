@@ -21,11 +21,13 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Constructor injection, configuration, instance loggers, locks and computed constants in replicated beans. */
 @SuppressWarnings({"NullAway", "UnusedVariable"}) // The container injects the fields and parameters.
+@Tag("slow")
 class InjectionStylesTest {
     interface Counting {
         int add(int n);

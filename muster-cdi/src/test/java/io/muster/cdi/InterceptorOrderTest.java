@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which interceptors stand before the router, in which order, and which ones are refused since they would not run. */
+@Tag("slow")
 class InterceptorOrderTest {
     private static final List<String> RUN = new ArrayList<>();
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An index that the first read builds and writes maintain follows the state when that is replaced. */
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
         seed = 7,
         beans = LazyIndexTest.Words.class,
         config = {"muster.snapshot.entries=20", "muster.compaction.retain-entries=0"})
+@Tag("slow")
 class LazyIndexTest {
     @Replicated
     public static class Words {

@@ -22,9 +22,11 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LifecycleTest {
     private static final BlockingQueue<RuntimeException> REFUSED = new LinkedBlockingQueue<>();
     private static final BlockingQueue<ClusterEvent> SYNC = new LinkedBlockingQueue<>();

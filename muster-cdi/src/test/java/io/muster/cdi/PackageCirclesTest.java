@@ -18,12 +18,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Finds packages that depend on each other, in the main sources of all modules. {@link ArchitectureTest} sees only the
  * modules on its class path, and no constant that the compiler has inlined.
  */
+@Tag("slow")
 class PackageCirclesTest {
     /** The dependencies that close a circle and must stay, with their reasons. */
     private static final Map<String, String> FORCED = Map.of(

@@ -20,12 +20,14 @@ import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Events, bulk writes and the batch hook of replicated beans, on three simulated nodes. */
 @MusterTest(
         beans = {PublishedEventsTest.Till.class, PublishedEventsTest.Other.class, PublishedEventsTest.Display.class},
         config = "muster.snapshot.entries=100")
+@Tag("slow")
 class PublishedEventsTest {
     record Paid(int total) {}
 

@@ -22,9 +22,11 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whose writes a read at level SESSION sees: those of its request, or of all who call outside of requests. */
+@Tag("slow")
 class ReadSessionsTest {
     /** Something whose calls are requests. */
     @ApplicationScoped

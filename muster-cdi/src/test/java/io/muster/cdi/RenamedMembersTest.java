@@ -8,12 +8,14 @@ import io.muster.Formerly;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node restarts on its data with a build that has renamed a field and a record component. */
 @SuppressWarnings("SameNameButDifferent") // three versions of one record
+@Tag("slow")
 class RenamedMembersTest {
     @Replicated("Ledger")
     public static class Original {

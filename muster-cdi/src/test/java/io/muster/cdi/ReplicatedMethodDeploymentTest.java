@@ -17,12 +17,14 @@ import java.util.UUID;
 import java.util.function.ToIntFunction;
 import org.jboss.weld.environment.se.Weld;
 import org.jboss.weld.environment.se.WeldContainer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a container finds beans with {@code @Replicated} on methods, and how they use existing data. */
+@Tag("slow")
 class ReplicatedMethodDeploymentTest {
     static final class ClassStyle {
         @Replicated

@@ -13,10 +13,12 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Beans with {@code @Replicated} on methods, on three simulated nodes. */
 @MusterTest(nodes = 3, seed = 7)
+@Tag("slow")
 class ReplicatedMethodTest {
     public interface Names {
         void add(String name);

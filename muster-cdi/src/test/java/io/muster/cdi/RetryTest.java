@@ -29,9 +29,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A write whose outcome is not known, and every way to repeat it: the write is applied once. */
+@Tag("slow")
 class RetryTest {
     private static final Duration SOON = Duration.ofMillis(400);
     /** Holds applies back, so that callers give up while their command is in the log. */

@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Beans that hold the objects of a bean with a rollback. */
+@Tag("slow")
 class RollbackSharingTest {
 
     public static class Account {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An object with several references stays one object, also across the beans of a group. */
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
         seed = 5,
         beans = {SharedObjectsTest.Users.class, SharedObjectsTest.Newcomers.class},
         config = {"muster.snapshot.entries=20", "muster.compaction.retain-entries=0"})
+@Tag("slow")
 class SharedObjectsTest {
     public static class User {
         boolean blocked;

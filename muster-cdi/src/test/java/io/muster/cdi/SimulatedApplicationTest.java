@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an application finds around itself in a {@link MusterTest}, and what its test may count on. */
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
             SimulatedApplicationTest.Orders.class
         },
         config = {"shop.max=3", "shop.tax=19"})
+@Tag("slow")
 class SimulatedApplicationTest {
     /** A plain bean that its test calls. */
     @ApplicationScoped

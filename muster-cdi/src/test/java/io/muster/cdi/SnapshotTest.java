@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each way in which a bean is carried, on a member that restarts and on one that has fallen behind its log. */
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
         seed = 3,
         beans = {SnapshotTest.ByFields.class, SnapshotTest.ByItself.class, SnapshotTest.Caching.class},
         config = {"muster.snapshot.entries=50", "muster.compaction.retain-entries=0"})
+@Tag("slow")
 class SnapshotTest {
     private static final int WRITES = 200;
 

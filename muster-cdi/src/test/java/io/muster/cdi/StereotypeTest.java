@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.jboss.weld.environment.se.Weld;
 import org.jboss.weld.environment.se.WeldContainer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replicated class never becomes a plain local bean. */
+@Tag("slow")
 class StereotypeTest {
     @Stereotype
     @Replicated(group = "shop")

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three applications in one process on loopback: what a caller sees does not depend on the node that it calls. */
+@Tag("slow")
 class ThreeContainersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final AtomicInteger INTERCEPTED = new AtomicInteger();

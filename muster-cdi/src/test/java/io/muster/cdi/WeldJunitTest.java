@@ -22,8 +22,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 
 /** Replicated beans under the JUnit extensions of Weld. */
+@Tag("slow")
 class WeldJunitTest {
     private static Settings settings;
 

@@ -30,12 +30,14 @@ import java.util.Map;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.Readiness;
 import org.jboss.weld.lite.extension.translator.LiteExtensionTranslator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the front end for CDI Lite on Weld, in place of the portable extension. It takes the classes below {@code
  * io.muster.cdi} for Muster's own, so this test has another package.
  */
+@Tag("slow")
 class BuildExtensionTest {
     /** Lacks the annotation that makes a full container skip the extension. Weld sees only declared methods. */
     public static class Unskipped extends MusterBuildExtension {

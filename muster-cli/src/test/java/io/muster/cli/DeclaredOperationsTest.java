@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class DeclaredOperationsTest {
     @Test
     void eachOperationHasARouteAndEachDeclaredVerbRequiresItsParameters(@TempDir Path directory) {

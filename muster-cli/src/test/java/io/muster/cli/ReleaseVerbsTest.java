@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The verb {@code release}, the metrics and the rolling restart, on nodes whose code changes. */
+@Tag("slow")
 class ReleaseVerbsTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
     private static final String[] SHORT_TIMEOUT = {"muster.write.timeout", "3s"};

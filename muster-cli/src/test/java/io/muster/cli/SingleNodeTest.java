@@ -27,12 +27,14 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Access to the management API, and the verbs that need only one node. */
+@Tag("slow")
 class SingleNodeTest {
     private static final String[] ADMIN = {"Authorization", "Bearer " + TestNode.ADMIN};
     private static final String[] MONITOR = {"Authorization", "bearer " + TestNode.MONITOR};

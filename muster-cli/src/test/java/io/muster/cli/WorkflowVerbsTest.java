@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The verbs below {@code workflows}, and with them the client's calls. */
+@Tag("slow")
 class WorkflowVerbsTest {
     private static final String CART =
             "{\"item\":\"pot\",\"price\":120.123456789012345678901,\"card\":\"" + Shop.CARD + "\"}";

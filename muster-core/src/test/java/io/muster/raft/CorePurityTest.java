@@ -15,12 +15,14 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that the core is deterministic: it must not use clocks, unseeded randomness, threads, I/O or unordered
  * collections. Checkstyle checks only imports; this test reads the bytecode, so it also sees qualified names and calls.
  */
 @AnalyzeClasses(packages = "io.muster.raft", importOptions = ImportOption.DoNotIncludeTests.class)
+@Tag("slow")
 class CorePurityTest {
     /** The packages that the core may use. The last two are referenced by compiled records, switches and lambdas. */
     private static final Set<String> PACKAGES = Set.of(

@@ -11,9 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a group of two full replicas and a witness, which is node 3. */
+@Tag("slow")
 class WitnessTest {
     private static final long WITNESS = 3;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes on loopback, default timing, and the nights that an operator fears. */
+@Tag("slow")
 class ClusterIT {
     private static final int KILLS = Integer.getInteger("muster.kills", 3);
     private static final Run.Load LOAD = new Run.Load(8, Duration.ofMillis(10), Duration.ofSeconds(12), 1);

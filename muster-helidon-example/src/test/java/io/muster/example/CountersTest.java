@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.testing.MusterTest;
 import io.muster.testing.OnNode;
 import io.muster.testing.Sim;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The beans of a Helidon application on a simulated cluster, beside Helidon itself on the class path. */
 @MusterTest(nodes = 3, seed = 42)
+@Tag("slow")
 class CountersTest {
     @Test
     void aWriteSurvivesItsLeader(@OnNode("n1") Counters counters, Sim sim) {

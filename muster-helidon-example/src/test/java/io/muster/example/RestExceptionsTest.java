@@ -11,10 +11,12 @@ import jakarta.ws.rs.ClientErrorException;
 import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.WebApplicationException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Jakarta REST exception from a write keeps its status on every node. It is here because it needs a REST runtime. */
 @MusterTest(nodes = 3, seed = 42, beans = RestExceptionsTest.Seats.class)
+@Tag("slow")
 class RestExceptionsTest {
     public static class Refused extends WebApplicationException {
         private static final long serialVersionUID = 1L;

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovery of an MVStore log after power failures and damage. */
+@Tag("slow")
 final class MvRecoveryTest {
     private static final LogOwner OWNER = new LogOwner(new UUID(5, 6), "n1", 7);
     private static final String FORCED = MvLog.NAME + ForcedVersion.SUFFIX;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * commands and OPENs, move clocks both ways, share keys between sessions, and cause frequent evictions.
  */
 @Tag("O9")
+@Tag("slow")
 class ExactlyOnceTest {
     private static final int STEPS = 20_000;
 

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A write that fills the heap with state, in a process of its own. */
+@Tag("slow")
 class HeapReserveTest {
 
     /** Runs such a write on its only thread, and prints the failure while the state is still reachable. */

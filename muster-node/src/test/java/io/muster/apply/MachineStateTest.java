@@ -28,9 +28,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests state machines with automatic snapshots, with their own save and load, and with neither. */
+@Tag("slow")
 class MachineStateTest {
     record Line(String sku, int count) {}
 

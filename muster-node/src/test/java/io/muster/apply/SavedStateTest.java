@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a restored state behaves exactly like the original. */
+@Tag("slow")
 class SavedStateTest {
     private static final ApplyLimits SMALL = new ApplyLimits(6, 12, 3000, 9000, 3000);
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class JwtAuthenticatorTest {
     private static final String SECRET = "0123456789abcdef".repeat(2);
     private static final String JWT = "muster.auth.jwt.";

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CodeFingerprintTest {
     private static final String APPLICATION = """
             class Flow { Rates rates; Object run(Order order) { return Texts.subject() + rates.rate(); } }

@@ -33,10 +33,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the types of ordinary DTOs: JDK values, JSON trees, immutable classes, and classes that are stored as JSON. */
 @SuppressWarnings("JavaUtilDate")
+@Tag("slow")
 class ApplicationTypesTest {
     private final Codecs codecs = new Codecs(List.of());
 

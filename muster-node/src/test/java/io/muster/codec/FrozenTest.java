@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests states that change between their capture and their encoding. */
+@Tag("slow")
 class FrozenTest {
     private static final int MANY = 5 * Frozen.ELEMENTS_MIN;
 

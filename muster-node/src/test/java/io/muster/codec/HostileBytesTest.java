@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that invalid bytes cause a {@link MalformedValueException}, and no error or large allocation. */
 @SuppressWarnings("ArrayRecordComponent") // users may write them
+@Tag("slow")
 class HostileBytesTest {
 
     private static MalformedValueException refused(TypeCodec<?> codec, int... bytes) {

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
 import org.msgpack.core.MessageUnpacker;
 
 /** Compares Muster's MessagePack writer and reader with the reference implementation in both directions. */
+@Tag("slow")
 class PackerUnpackerTest {
     private static final long[] EDGES = {
         0,

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * Makes the same random calls on a plain bean and on one that is saved and restored at random points. Both must give
  * the same results and exceptions, unless the snapshot has reported a field. {@code -Drestore.seed=N} runs one seed.
  */
+@Tag("slow")
 class RestorePropertyTest {
     private static final int CALLS = 300;
     private static final ObjectState STATE = new Codecs().of(Ordinary.class, field -> true, "");

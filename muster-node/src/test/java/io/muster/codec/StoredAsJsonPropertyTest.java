@@ -29,10 +29,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares what Muster returns for a random value that is stored as JSON with what the JSON library alone returns. */
 @SuppressWarnings("NonApiType") // A declared LinkedHashMap promises an order.
+@Tag("slow")
 class StoredAsJsonPropertyTest {
     private static final int SEEDS = 300;
     private static final List<String> WORDS =

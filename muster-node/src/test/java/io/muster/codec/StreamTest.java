@@ -18,9 +18,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests encoding to and decoding from streams. */
+@Tag("slow")
 class StreamTest {
     /** Returns a random number of bytes from each read. */
     private static final class Trickle extends InputStream {

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ConfigLayersTest {
     private static final Pattern ENTRY_POINT =
             Pattern.compile("MusterConfig\\.read\\(|ConfigKeys\\.[a-z]\\w*\\(|NodeFactory");

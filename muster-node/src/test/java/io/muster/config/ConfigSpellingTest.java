@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Configuration as people type it is read as its clean form, or reported. */
+@Tag("slow")
 class ConfigSpellingTest {
     private static final Map<String, String> SAMPLES =
             Map.of("muster.auth.jwt.claims", "a=b", "muster.discovery.multicast", "239.255.77.77");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the files in {@code config/deploy} with the keys and metrics that Muster has. */
+@Tag("slow")
 class DeploymentFilesTest {
     private static final Path FILES = Path.of("../config/deploy");
 

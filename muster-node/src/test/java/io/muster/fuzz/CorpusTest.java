@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Replays the stored inputs of all fuzz targets; {@link FuzzRun} searches for new ones. */
+@Tag("slow")
 class CorpusTest {
     @ParameterizedTest
     @EnumSource

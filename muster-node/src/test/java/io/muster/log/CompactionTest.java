@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests log compaction and the recycling of segments. */
+@Tag("slow")
 final class CompactionTest {
     private final CrashDevice device = new CrashDevice();
     private final LogModel model = new LogModel();

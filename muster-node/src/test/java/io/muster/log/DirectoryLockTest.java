@@ -11,10 +11,12 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that only one node can use a data directory. */
+@Tag("slow")
 final class DirectoryLockTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests footers, which let startup skip segments, and the detection of damage in skipped segments. */
+@Tag("slow")
 final class FooterTest {
     private static final int ENTRIES = 300;
     private static final int FORGOTTEN = 5;

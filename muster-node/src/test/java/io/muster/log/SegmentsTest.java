@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests logs that span many segments. */
+@Tag("slow")
 final class SegmentsTest {
     private final CrashDevice device = new CrashDevice();
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * Corrupts the end of a log of four batches at every byte. Nothing proves the last batch durable, so the log must open
  * whatever happens to it. Damage to an earlier batch must prevent the start.
  */
+@Tag("slow")
 final class TornTailTest {
     private static final String SEGMENT = "log/0000000000000001.seg";
 

@@ -27,10 +27,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients in plain Java, on loopback sockets. */
+@Tag("slow")
 class ClientNodeTest {
     private static final String SECRET = "0123456789abcdef0123456789abcdef";
 

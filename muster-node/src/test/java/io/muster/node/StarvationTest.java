@@ -29,12 +29,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that Muster's internal work continues while user code occupies every carrier of virtual threads. */
 @Isolated
 @SuppressWarnings("try") // the carriers only have to be busy
+@Tag("slow")
 class StarvationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -23,8 +23,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class TelemetryTest extends WithCluster {
     private final Queue<String> spans = new ConcurrentLinkedQueue<>();
     private final Set<String> traces = ConcurrentHashMap.newKeySet();

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Errors of user code other than commands, which must leave the node running. */
+@Tag("slow")
 class UserErrorsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -21,9 +21,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what a write costs on three nodes. No bound depends on the speed of the machine. */
+@Tag("slow")
 class WriteCostTest extends WithCluster {
     private static final int BURST = 4_000;
     /**

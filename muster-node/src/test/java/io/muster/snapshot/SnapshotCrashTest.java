@@ -17,9 +17,11 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Crashes at every operation, on a disk that keeps a random part of the unsynced data. */
+@Tag("slow")
 class SnapshotCrashTest {
     private static final int BYTES = 20 * CHUNK + 30;
 

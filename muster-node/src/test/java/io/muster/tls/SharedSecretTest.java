@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SharedSecretTest {
     /** Computed with Python's hashlib and OpenSSL. A different key would lock out the nodes of earlier releases. */
     @Test

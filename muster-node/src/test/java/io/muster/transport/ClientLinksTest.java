@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connections of clients to a member, on loopback sockets. */
+@Tag("slow")
 class ClientLinksTest {
     private static final LinkBounds USUAL = LinkBounds.DEFAULT;
 

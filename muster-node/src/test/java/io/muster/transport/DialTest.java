@@ -16,11 +16,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests outgoing connections: reconnects, name resolution, and addresses without a node id. */
 @Timeout(60)
+@Tag("slow")
 class DialTest {
     private final LoopbackTransports transports = new LoopbackTransports();
 

@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that port scans, floods and broken peers are disconnected and counted without affecting other connections. */
 @Timeout(120)
+@Tag("slow")
 class HostileConnectionsTest {
     private static final long N2 = NodeKey.of("n2");
 

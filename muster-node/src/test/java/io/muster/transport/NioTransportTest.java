@@ -25,11 +25,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the delivery, ordering, limits and closing of connections between members. */
 @Timeout(60)
+@Tag("slow")
 class NioTransportTest {
     private final LoopbackTransports transports = new LoopbackTransports();
 

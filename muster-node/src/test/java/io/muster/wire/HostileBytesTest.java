@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.msgpack.core.MessageBufferPacker;
 import org.msgpack.core.MessagePack;
 
 /** Checks that invalid bytes cause only a {@link FrameException}, and no large allocation. */
+@Tag("slow")
 class HostileBytesTest {
     @Test
     void randomBytesAreRejectedAsInvalidFrames() {

@@ -29,10 +29,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups and restores of a simulated cluster with three groups. */
+@Tag("slow")
 class BackupScenarioTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final List<String> GROUPS = List.of("default", "second", "third");

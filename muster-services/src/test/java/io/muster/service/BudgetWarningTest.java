@@ -9,8 +9,10 @@ import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowOptions;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BudgetWarningTest {
     record Failing() implements WorkflowCode<String, String> {
         @Override

@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClientTasksTest extends ClientFixture {
     private final Services client = on(CLIENT);
     private final List<String> runs = new ArrayList<>();

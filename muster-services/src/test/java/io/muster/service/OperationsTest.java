@@ -20,10 +20,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compaction, events, metrics and backup targets on simulated nodes. */
+@Tag("slow")
 class OperationsTest {
     private static final String GROUP = "muster-locks";
     private static final Duration LIMIT = Duration.ofSeconds(30);

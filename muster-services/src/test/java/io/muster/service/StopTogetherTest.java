@@ -7,9 +7,11 @@ import io.muster.testing.SimNodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stopping node does not wait for peers that have stopped. The timing is that of production. */
+@Tag("slow")
 class StopTogetherTest {
     private static final Duration LIMIT = Duration.ofMillis(2500);
     private static final Map<String, String> KEYS =

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.load.Caller;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures how long writes are unavailable during leader faults, in simulated time. */
+@Tag("slow")
 class AvailabilityScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     private static final long LOOK_MICROS = 500;

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a seed always produces the same trace. */
+@Tag("slow")
 class DeterminismTest {
     private static final long FROM = 7_000;
     private static final int SEEDS = Depth.of(2, 50);

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each disk fault either halts a node or loses nothing. */
+@Tag("slow")
 class DiskScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     private static final int BATCHES_FROM = 4_096;

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which node may be elected, and how quickly. */
+@Tag("slow")
 class ElectionScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     /** The production defaults: a heartbeat of 300 ms, an election timeout of 3 s and 1.5 s of jitter. */

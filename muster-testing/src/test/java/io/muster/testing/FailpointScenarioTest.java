@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Crashes nodes at failpoints that few seeds reach: during snapshot transfers and leadership transfers. The other nodes
  * must continue, and the interrupted operation must complete.
  */
+@Tag("slow")
 class FailpointScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES.withSnapshots(5);
 

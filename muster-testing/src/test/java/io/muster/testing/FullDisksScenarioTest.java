@@ -14,11 +14,13 @@ import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a cluster whose disks are all full, so that leadership keeps moving. */
+@Tag("slow")
 class FullDisksScenarioTest {
     /** Guards against: the write reports a missing quorum instead of full disks. */
     @ParameterizedTest

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LeaderBalanceTest {
     private static final List<String> GROUPS =
             IntStream.range(0, 30).mapToObj(i -> "g" + i).toList();

@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callers that write in a loop, whose batches the leader holds and sends to a quorum first. */
+@Tag("slow")
 class LoopingCallersScenarioTest {
     private static final String GROUP = "default";
     private static final int CALLERS = 6;

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scenarios for faults that have caused data loss in other systems. */
+@Tag("slow")
 class ScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * -Dmuster.sim.faults=3,17} keeps only some of its faults. {@code -Dmuster.sim.from} and {@code -Dmuster.sim.count}
  * select other seeds.
  */
+@Tag("slow")
 class SeedsTest {
     private static final int COUNT = 2_000;
 

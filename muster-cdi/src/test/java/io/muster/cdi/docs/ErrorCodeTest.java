@@ -15,12 +15,14 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Keeps an error code from getting a second meaning. A test cannot compare meanings, so it stops the two ways in
  * which one arrives: a second entry in the manual, and a further place in the sources that reuses a number.
  */
+@Tag("slow")
 class ErrorCodeTest {
     private static final Path PLACES = Checkout.ROOT.resolve("muster-cdi/src/test/resources/error-code-places.txt");
     private static final Pattern ENTRY =

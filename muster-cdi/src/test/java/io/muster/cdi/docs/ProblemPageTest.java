@@ -11,9 +11,11 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bean page lists exactly the problems that deployment can report. */
+@Tag("slow")
 class ProblemPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (1\\d{3})( W)? \\|");
     /** Report forms: {@code error(1001, ..)}, a choice of two, a case of a switch, the text of an exception. */

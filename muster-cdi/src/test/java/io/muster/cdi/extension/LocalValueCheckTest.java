@@ -11,8 +11,10 @@ import io.smallrye.config.inject.ConfigExtension;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LocalValueCheckTest {
     private static final Map<String, String> RELEASES = Map.of("muster.release", "auto");
 

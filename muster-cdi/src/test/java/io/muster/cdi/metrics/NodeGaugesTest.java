@@ -51,6 +51,7 @@ import org.jboss.weld.environment.se.Weld;
 import org.jboss.weld.environment.se.WeldContainer;
 import org.junit.jupiter.api.Test;
 
+@org.junit.jupiter.api.Tag("slow")
 class NodeGaugesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -27,10 +27,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Other builds against the backups of a real node. */
+@Tag("slow")
 class BackupCheckTest {
     @TempDir
     static Path directory;

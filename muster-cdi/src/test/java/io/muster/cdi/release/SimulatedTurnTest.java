@@ -27,9 +27,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who leads and who warns when simulated replicas of a plain state machine write snapshots. */
+@Tag("slow")
 class SimulatedTurnTest {
     private static final String GROUP = MusterNode.DEFAULT_GROUP;
     private static final int LARGE = 50_001;

@@ -21,9 +21,11 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which caller the resource presents to the management API, by the audit log of a change. */
+@Tag("slow")
 class ManagementResourceTest {
     private static final Logger AUDIT = Logger.getLogger("io.muster.audit");
 

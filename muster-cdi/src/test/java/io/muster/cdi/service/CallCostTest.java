@@ -30,9 +30,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what a bean's write, a persisted entity call and a workflow step cost. No bound depends on real time. */
+@Tag("slow")
 final class CallCostTest {
     private static final int CALLS = 100;
     private static final AtomicInteger RUNS = new AtomicInteger();

@@ -23,9 +23,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One application on a member and on a client. */
+@Tag("slow")
 class ClientBindingTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

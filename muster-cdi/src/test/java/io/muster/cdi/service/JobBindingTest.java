@@ -22,11 +22,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MusterTest(
         beans = {JobBindingTest.Mailer.class, JobBindingTest.Outgoing.class, JobBindingTest.Echo.class},
         config = {"muster.shards=2", "muster.queue.mail.concurrency=1"})
+@Tag("slow")
 class JobBindingTest {
     record Mail(String to) {}
 

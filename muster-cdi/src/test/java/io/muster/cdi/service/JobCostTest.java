@@ -19,9 +19,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the bytes that a job of a bulk allocates. The bound holds without escape analysis. */
+@Tag("slow")
 final class JobCostTest {
     private static final int JOBS = 500;
     private static final Semaphore RUNS = new Semaphore(0);

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MusterTest(beans = {RegisteredCodeTest.Visit.class, RegisteredCodeTest.Registrar.class})
+@Tag("slow")
 class RegisteredCodeTest {
     @RequestScoped
     static class Visit {

@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The beans and attributes that select the nodes of entities and of transient messages. */
+@Tag("slow")
 final class SelectionBindingTest {
     public interface Tenant {
         @Rpc

@@ -20,6 +20,7 @@ import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MusterTest(
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
             TaskBindingTest.Tally.class
         },
         config = "reports.cron=*/10 * * * * *")
+@Tag("slow")
 class TaskBindingTest {
     @Replicated
     public static class Tally {

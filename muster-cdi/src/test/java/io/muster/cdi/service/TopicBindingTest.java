@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class TopicBindingTest {
     private static final List<Long> PAID = new CopyOnWriteArrayList<>();
     private static final List<String> NEWS = new CopyOnWriteArrayList<>();

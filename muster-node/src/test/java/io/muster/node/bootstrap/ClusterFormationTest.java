@@ -19,8 +19,10 @@ import io.muster.raft.Entry;
 import io.muster.raft.Membership;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClusterFormationTest extends WithCluster {
     private static final WriteOptions SHORT = WriteOptions.of(Duration.ofMillis(400));
 

@@ -12,9 +12,11 @@ import io.muster.node.peer.NodeMetadataFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Data loss on a node that bootstrapped its cluster alone, and so has no configured peers to ask. */
+@Tag("slow")
 class SingleInitialVoterTest extends WithCluster {
     private void grow() {
         cluster = Cluster.of(directory, 3).initialVoters(1);

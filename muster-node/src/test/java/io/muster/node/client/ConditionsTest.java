@@ -19,9 +19,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Conditions of three nodes, one of which dies and comes back; the details are in {@link WatchesTest}. */
+@Tag("slow")
 class ConditionsTest extends WithCluster {
     @BeforeEach
     void prepare() {

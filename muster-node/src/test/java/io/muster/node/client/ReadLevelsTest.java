@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests every consistency level on real nodes. The simulator covers reads under faults. */
+@Tag("slow")
 class ReadLevelsTest extends WithCluster {
     private static final Duration SHORT = Duration.ofMillis(300);
 

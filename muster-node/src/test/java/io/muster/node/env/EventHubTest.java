@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class EventHubTest {
     private final EventHub hub = new EventHub(NodeEnvironment.REAL);
     private final List<Long> heard = new CopyOnWriteArrayList<>();

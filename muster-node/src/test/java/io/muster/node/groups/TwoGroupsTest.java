@@ -18,9 +18,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node is a member of the cluster, so all its groups change, whichever nodes lead them. */
+@Tag("slow")
 class TwoGroupsTest extends WithCluster {
     private static final List<String> GROUPS = List.of(Cluster.GROUP, Cluster.SECOND);
 

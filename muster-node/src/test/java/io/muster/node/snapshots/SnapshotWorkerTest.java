@@ -21,10 +21,12 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("slow")
 class SnapshotWorkerTest extends SnapshotWorkers {
     @Test
     void followerDownloadsTheLeadersSnapshotAndReportsCompletionOnce() {

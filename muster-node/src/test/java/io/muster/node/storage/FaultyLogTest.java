@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FaultyLogTest extends WithCluster {
     private final Map<Integer, FaultyLog> logs = new ConcurrentHashMap<>();
 

@@ -27,9 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates a power failure at each disk operation of a forced recovery. */
+@Tag("slow")
 class ForcedRecoveryCrashTest {
     private static final Path NOWHERE = Path.of("nowhere");
     private static final List<Integer> GROUPS = List.of(1, 7);

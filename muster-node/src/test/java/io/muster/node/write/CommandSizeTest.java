@@ -20,8 +20,10 @@ import io.muster.spi.CommandHandler;
 import io.muster.spi.Storage;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CommandSizeTest extends WithCluster {
     private static final int LIMIT = 7 << 10;
 

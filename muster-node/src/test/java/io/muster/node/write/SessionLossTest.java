@@ -7,8 +7,10 @@ import io.muster.WriteOptions;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SessionLossTest extends WithCluster {
     @Test
     void writeIsAppliedOnceEvenIfItsCommandIdCameFromAnExpiredSession() {

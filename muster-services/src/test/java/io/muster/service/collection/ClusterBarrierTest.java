@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClusterBarrierTest extends CollectionFixture {
     private ClusterBarrier barrier(String node) {
         return on(node).barrier("step");

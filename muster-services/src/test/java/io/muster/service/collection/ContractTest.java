@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the contract against one node. */
+@Tag("slow")
 class ContractTest extends CollectionContract {
     private static Services services;
 

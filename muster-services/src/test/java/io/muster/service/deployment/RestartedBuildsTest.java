@@ -13,10 +13,12 @@ import io.muster.service.deployment.Shop.Wide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node without peers knows the order of its builds from its data directory alone. */
+@Tag("slow")
 class RestartedBuildsTest {
 
     private static final Narrow.Parcel NARROW = new Narrow.Parcel("a", Narrow.Speed.NORMAL);

@@ -15,10 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On real threads a replica can be locked for longer than a read waits. */
+@Tag("slow")
 class BusyReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Executor THREADS = Thread::startVirtualThread;

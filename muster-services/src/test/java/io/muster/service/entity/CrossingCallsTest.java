@@ -16,9 +16,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Entities that wait for each other, on three nodes and three shards. */
+@Tag("slow")
 class CrossingCallsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -23,8 +23,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class EntityOptionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Map<String, String> REGIONS =

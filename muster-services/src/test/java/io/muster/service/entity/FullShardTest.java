@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What fills a shard of entities, and what empties it again. */
+@Tag("slow")
 class FullShardTest {
     private static final int LIMIT = 64 << 10;
 

@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+@Tag("slow")
 class FullShardJobsTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration HOUR = Duration.ofHours(1);

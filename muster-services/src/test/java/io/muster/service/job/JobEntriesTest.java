@@ -8,9 +8,11 @@ import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the log entries from the begin of a job's attempt to the end of the job. */
+@Tag("slow")
 class JobEntriesTest extends JobFixture {
     private long entries() {
         return services().node().glance("muster-shard-0").commitIndex();

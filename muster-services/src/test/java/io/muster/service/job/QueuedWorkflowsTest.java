@@ -13,8 +13,10 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class QueuedWorkflowsTest extends JobFixture {
     private WorkflowHandle<Integer> start(String key, List<Work> items) {
         return services().workflows().start(FanOut.class, key, items);

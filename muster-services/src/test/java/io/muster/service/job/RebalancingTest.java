@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.service.workflow.StartOptions;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RebalancingTest extends JobFixture {
     private long ledBy(String node) {
         return cluster.on(node).sharding().status().stream()

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Retried jobs obey their queue, and the overlap rule of their stored schedule. */
+@Tag("slow")
 class RetriedOccurrencesTest extends JobFixture {
     private static final WorkflowSearch FAILED = WorkflowSearch.ALL.withState(WorkflowState.FAILED);
 

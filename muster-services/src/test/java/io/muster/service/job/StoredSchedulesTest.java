@@ -20,8 +20,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class StoredSchedulesTest extends JobFixture {
     private static final StoredSchedule EVERY_2S = StoredSchedule.every(Duration.ofSeconds(2));
 

@@ -11,8 +11,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClientLocksTest extends ClientFixture {
     private static final String GROUP = "muster-locks";
     private static final Duration TTL = Duration.ofSeconds(3);

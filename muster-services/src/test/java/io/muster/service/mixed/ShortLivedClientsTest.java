@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that come and go, most of them killed in the middle of their work, leave nothing on the members. */
+@Tag("slow")
 class ShortLivedClientsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofHours(1);

@@ -50,9 +50,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Entities, workflows, jobs and the outbox through a client, whose code only the three members run. */
+@Tag("slow")
 class ClientServicesTest {
     private static final String CLIENT = "n4";
     private static final Duration LIMIT = Duration.ofSeconds(10);

@@ -19,9 +19,11 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The outbox under transactions that behave like those of JTA. */
+@Tag("slow")
 class OutboxInJtaTest extends OutboxFixture {
     private final Map<Connection, List<Consumer<Boolean>>> listeners = new HashMap<>();
 

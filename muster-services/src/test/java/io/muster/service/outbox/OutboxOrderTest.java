@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The order of successive transactions, and the wait for a start that is still in the outbox. */
+@Tag("slow")
 class OutboxOrderTest extends OutboxFixture {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 

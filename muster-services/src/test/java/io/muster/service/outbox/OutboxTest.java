@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+@Tag("slow")
 class OutboxTest extends OutboxFixture {
     @Test
     void callsOfEveryKindTakeEffectOnlyAfterACommitAndCarryTheirContext() throws SQLException {

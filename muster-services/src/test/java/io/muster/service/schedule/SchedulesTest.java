@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("slow")
 class SchedulesTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final Schedule EACH_SECOND = Schedule.cron("* * * * * *");

@@ -28,8 +28,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class StreamsTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final ProducerOptions SMALL = ProducerOptions.DEFAULT.withBuffer(4);

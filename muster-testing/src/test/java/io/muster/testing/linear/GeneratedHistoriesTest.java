@@ -22,6 +22,7 @@ import net.jqwik.api.statistics.StatisticsReport;
 import org.jspecify.annotations.Nullable;
 
 /** Property tests on histories that jqwik generates and shrinks. */
+@Tag("slow")
 class GeneratedHistoriesTest {
     /** A legal history and a seed for mutating it. */
     record Generated(Kind kind, List<Operation> operations, long chance) {}

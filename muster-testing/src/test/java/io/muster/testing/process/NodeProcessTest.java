@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests process control, with a shell in place of a node. */
+@Tag("slow")
 class NodeProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

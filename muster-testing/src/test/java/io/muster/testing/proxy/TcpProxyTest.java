@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the proxy with plain sockets. */
+@Tag("slow")
 class TcpProxyTest {
     private static final int TIMEOUT_MILLIS = 20_000;
 

@@ -21,10 +21,12 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Clients of a cluster of three members, in virtual time. */
+@Tag("slow")
 class ClientScenarioTest {
     private static final List<String> MEMBERS = List.of("n1", "n2", "n3");
     private static final String CLIENT = "n4";

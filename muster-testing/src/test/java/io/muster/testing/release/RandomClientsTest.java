@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * Each answer names a position in the group's one history, so the check is exact: no write is lost or applied twice,
  * and no linearizable read is older than an answer that preceded it.
  */
+@Tag("slow")
 class RandomClientsTest {
     private static final boolean DEEP = Boolean.getBoolean("muster.deep");
     private static final List<String> MEMBERS = List.of("n1", "n2", "n3");

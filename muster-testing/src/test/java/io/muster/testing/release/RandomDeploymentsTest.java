@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link RandomDeployments} for many seeds. {@code -Dmuster.sim.seed} repeats one. */
+@Tag("slow")
 class RandomDeploymentsTest {
 
     private static final boolean DEEP = Boolean.getBoolean("muster.deep");

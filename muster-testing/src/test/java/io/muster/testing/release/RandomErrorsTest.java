@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * must fit the final history, and no operator may be needed once the cause is gone. {@code -Dmuster.sim.seed} repeats
  * one seed.
  */
+@Tag("slow")
 class RandomErrorsTest {
 
     private static final boolean DEEP = Boolean.getBoolean("muster.deep");

@@ -26,10 +26,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rules of a switch between releases, each in a situation that needs it. */
+@Tag("slow")
 class SwitchScenarioTest {
 
     private static final List<String> ALL = List.of("n1", "n2", "n3");

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS between in-process nodes on loopback sockets. */
+@Tag("slow")
 class TlsTest {
     static final String SECRET = "first-0123456789abcdef0123456789abcdef";
     static final String OTHER = "other-0123456789abcdef0123456789abcdef";

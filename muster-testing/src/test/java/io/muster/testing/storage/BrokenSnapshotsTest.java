@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each deliberate defect of a snapshot store fails the contract test that covers it. */
+@Tag("slow")
 final class BrokenSnapshotsTest {
     /** Delegates to a correct store. Subclasses add a defect. */
     private static class Passing implements SnapshotStore {

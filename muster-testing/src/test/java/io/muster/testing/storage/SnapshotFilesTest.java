@@ -4,7 +4,9 @@ import io.muster.log.FileDevice;
 import io.muster.log.LogOwner;
 import io.muster.snapshot.SnapshotStore;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 final class SnapshotFilesTest extends SnapshotStoreContract {
     @Override
     protected SnapshotStore open(Path directory, LogOwner owner) {

@@ -55,11 +55,13 @@ import java.util.random.RandomGenerator;
 import org.eclipse.microprofile.config.Config;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Beans whose state was saved and loaded, beside beans that have never been away. */
+@Tag("slow")
 class BeanStateTest {
     private static Container container;
     private static BeanManager manager;

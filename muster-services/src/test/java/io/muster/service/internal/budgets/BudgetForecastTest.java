@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class BudgetForecastTest {
     private static final int DAY = 24 * 60;
     /** A day of 100 items a minute. */

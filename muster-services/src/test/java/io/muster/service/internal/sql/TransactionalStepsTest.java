@@ -14,9 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** SQL steps in a transaction of the container, on H2. The suite of the runtimes repeats them with Hibernate. */
+@Tag("slow")
 class TransactionalStepsTest {
     private static final SqlSteps.Result COMMITTED = new SqlSteps.Committed(JdbcStepsTest.ONE);
 

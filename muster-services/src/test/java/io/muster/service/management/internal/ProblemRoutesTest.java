@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The list of problems and the filter by cause, on three simulated nodes. */
+@Tag("slow")
 class ProblemRoutesTest {
     private static final String BLOCKED = "IllegalStateException";
     private static final String INVALID = "IllegalStateException, caused by java.io.IOException";

@@ -27,8 +27,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class WorkflowRoutesTest {
     private static final String ADMIN = "a".repeat(32);
     private static final String MONITOR = "m".repeat(32);

@@ -13,9 +13,11 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceState;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what one replica allocates for the two entries of a persisted call. */
+@Tag("slow")
 class EntityApplyCostTest {
     /** More than a shard keeps replies for. */
     private static final int CALLS = 20_000;

@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class PlacedNodeRepairTest {
     /** An offset in the first batch of a log segment, which later batches prove to have been durable. */
     private static final int FIRST_BATCH = 4096 + 100;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class PlacementTest {
     private static final String SHARD = "muster-shard-0";
     private static final Duration LIMIT = SECOND.multipliedBy(20);

@@ -21,8 +21,10 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ShardsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final ShardPart<Notes, Command, Long> PART =

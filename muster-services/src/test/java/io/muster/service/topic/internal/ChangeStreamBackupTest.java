@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes resume before the snapshots of a backup are taken, so the relay can overtake the snapshot of its group. */
+@Tag("slow")
 class ChangeStreamBackupTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
 

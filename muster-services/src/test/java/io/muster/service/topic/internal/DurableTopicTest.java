@@ -22,8 +22,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class DurableTopicTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** Room for ten messages of one byte. */

@@ -19,9 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Published values and requests. */
+@Tag("slow")
 class AskTest extends JournalFixture {
     private static final Script APPROVAL = (wf, work) -> {
         wf.publish("stage", "charging");

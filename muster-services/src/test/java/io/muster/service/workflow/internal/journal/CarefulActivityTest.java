@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checkpoints, the limits of retries, and the context that reaches activities. */
+@Tag("slow")
 class CarefulActivityTest extends JournalFixture {
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Parallel activities whose results together exceed a journal. */
+@Tag("slow")
 class FanOutTest {
     private final AtomicInteger fetched = new AtomicInteger();
     private final AtomicInteger released = new AtomicInteger();

@@ -20,9 +20,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.LogRecord;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Code that answers an interrupt by returning, and code that ignores it. */
+@Tag("slow")
 class InterruptedActivityTest extends JournalFixture {
     private static final String SHARD = "muster-shard-0";
     private static final int LETTERS = 20;

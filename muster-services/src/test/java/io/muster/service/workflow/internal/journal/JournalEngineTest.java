@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract on the built-in engine, and what that engine promises under crashes, new code and limits. */
+@Tag("slow")
 class JournalEngineTest extends WorkflowEngineContract {
     private final Map<String, String> properties = new TreeMap<>(Map.of("muster.shards", "2"));
     private final List<WorkflowParked> parked = new CopyOnWriteArrayList<>();

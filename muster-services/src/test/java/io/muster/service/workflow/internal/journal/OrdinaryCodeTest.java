@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Everyday workflow code on the built-in engine, across restarts, deployments and command levels. */
+@Tag("slow")
 class OrdinaryCodeTest extends JournalFixture {
     private static Script payAll(AtomicReference<List<String>> payees) {
         return (wf, work) -> {

@@ -13,9 +13,11 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.journal.replay.ReplaySteps;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Repairs during a rolling restart, and of executions that have failed at command level 3. */
+@Tag("slow")
 class RepairAcrossLevelsTest extends RetryFixture {
     private void holdAtLevel3() {
         memberAbsent = true;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What retries, restarts and bulk cancellations do to children. */
+@Tag("slow")
 class RepairOfChildrenTest extends RetryFixture {
     @Test
     void aFailedGrandchildContinuesAtItsFailedStep() throws Exception {

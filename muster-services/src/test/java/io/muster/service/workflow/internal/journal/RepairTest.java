@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Retries, restarts and deletions by an operator. */
+@Tag("slow")
 class RepairTest extends JournalFixture {
     private volatile boolean partnerUp;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One effect has one key, and a retry keeps the progress that no compensation has undone. */
+@Tag("slow")
 class RetryKeysTest extends RetryFixture {
     @Test
     void onlyAnUndoneStepGetsANewKey() throws Exception {

@@ -15,9 +15,11 @@ import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which steps a retry runs again in code with tasks, races and children. */
+@Tag("slow")
 class RetryOfParallelStepsTest extends JournalFixture {
     private volatile boolean partnerUp;
 

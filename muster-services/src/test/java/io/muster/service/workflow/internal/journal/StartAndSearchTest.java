@@ -18,9 +18,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The options of a start, and the searches that its attributes serve. */
+@Tag("slow")
 class StartAndSearchTest extends JournalFixture {
     private static final StartOptions NONE = StartOptions.DEFAULT;
 
