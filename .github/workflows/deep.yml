@@ -1,0 +1,56 @@
+name: Deep tests
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  shards:
+    runs-on: ubuntu-24.04
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: echo "names=$(.ci/deep --list | cut -d' ' -f1 | uniq | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+
+  deep:
+    needs: shards
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(needs.shards.outputs.names) }}
+        # It needs database servers, a browser, Temporal and Kubernetes, which this workflow does not install.
+        exclude:
+          - shard: external
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # Some tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          # The last one becomes JAVA_HOME. Some application servers need 21.
+          java-version: |
+            21
+            25
+          cache: maven
+      - run: JDK21_HOME=$JAVA_HOME_21_X64 .ci/deep "$SHARD"
+        env:
+          SHARD: ${{ matrix.shard }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.shard }}
+          path: target/deep
