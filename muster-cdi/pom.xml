@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.muster.cdi</module.name>
-    <test.jvms>3</test.jvms>
     <!-- The tests start many short-lived containers, for which the optimizing compiler does not pay off. -->
     <!-- A mutant that removes a bound lets three simulated nodes hold far more than the product would. -->
     <!-- Without that compiler the code cache has 48 MB, which the copies of the classes for mutants overflow. -->
@@ -153,4 +152,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- The slower tests often wait, so they use more JVMs. In the fast tests, each JVM would only repeat the warm-up. -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <test.jvms>3</test.jvms>
+      </properties>
+    </profile>
+    <profile>
+      <id>deep</id>
+      <properties>
+        <test.jvms>3</test.jvms>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -15,9 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Beans that inherit, implement, overload and call themselves: each call from outside is one entry. */
+@Tag("slow")
 class FormsTest {
     private static Container container;
 

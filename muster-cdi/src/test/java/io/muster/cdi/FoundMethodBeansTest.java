@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.testing.MusterTest;
 import io.muster.testing.Sim;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The test kit deploys a nested class whose only annotation is on a method. */
 @MusterTest
+@Tag("slow")
 class FoundMethodBeansTest {
     public static class Counter {
         private int count;

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A write with rollback leaves no partial change in any bean that it reaches. */
+@Tag("slow")
 class RollbackTest {
     @Replicated
     public static class Orders {

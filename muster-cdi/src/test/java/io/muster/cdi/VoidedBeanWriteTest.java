@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** The places in a bean at which an error can arise, and what a voided write leaves behind. */
+@Tag("slow")
 class VoidedBeanWriteTest {
 
     private static void assertVoided(Executable call) {

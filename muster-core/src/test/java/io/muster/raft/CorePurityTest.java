@@ -12,17 +12,17 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Checks that the core is deterministic: it must not use clocks, unseeded randomness, threads, I/O or unordered
  * collections. Checkstyle checks only imports; this test reads the bytecode, so it also sees qualified names and calls.
  */
 @AnalyzeClasses(packages = "io.muster.raft", importOptions = ImportOption.DoNotIncludeTests.class)
-@Tag("slow")
+@ArchTag("slow")
 class CorePurityTest {
     /** The packages that the core may use. The last two are referenced by compiled records, switches and lambdas. */
     private static final Set<String> PACKAGES = Set.of(

@@ -12,10 +12,12 @@ import io.muster.testing.BackupCheck;
 import io.muster.testing.BackupReport;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the discovered beans of this build against a backup, which a team would download from production. */
+@Tag("slow")
 class DeploymentCheckTest {
     @TempDir
     Path directory;

@@ -13,8 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class EnvelopeTest {
     private static final CommandId ID = new CommandId(0x1122, 0x33);
     private static final byte[] COMMAND = {1, 2, 3};

@@ -19,10 +19,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a restore works with the code of stored classes: constructors, accessors and {@code hashCode}. */
 @SuppressWarnings("SameNameButDifferent") // versions of one class
+@Tag("slow")
 class ConstructorRestoreTest {
     private static LiveState live(Object bean) {
         return new Codecs(List.of()).of(bean.getClass(), field -> true, "").of(bean);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks which differences change a digest. */
+@Tag("slow")
 class DigestTest {
 
     @Test

@@ -20,9 +20,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests atomic variables, map entries and classes that are created from a builder. */
+@Tag("slow")
 class EverydayTypesTest {
     static final class Counters {
         final AtomicLong next = new AtomicLong(7);

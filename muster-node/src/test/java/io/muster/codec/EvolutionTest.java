@@ -14,10 +14,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Decodes the bytes of one version of a type with another version. */
 @SuppressWarnings("ArrayRecordComponent") // users may write them
+@Tag("slow")
 class EvolutionTest {
     private final Codecs codecs = new Codecs(List.of());
 

@@ -27,9 +27,11 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests saving the fields of an object and restoring them into the same or another object. */
+@Tag("slow")
 class LiveStateTest {
     /** Remembers the three keys used last. */
     static final class Recent extends LinkedHashMap<String, Integer> {

@@ -30,6 +30,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how the notes of a snapshot work with other builds and releases, and the reports of what they cannot keep. */
 @SuppressWarnings({"JavaUtilDate", "NullableOptional"}) // applications store such values
+@Tag("slow")
 class StateNotesTest {
     static class User {
         static final User NOBODY = new User();

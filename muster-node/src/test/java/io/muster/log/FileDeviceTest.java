@@ -22,10 +22,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the device, and the log on real files. */
+@Tag("slow")
 final class FileDeviceTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

@@ -7,9 +7,11 @@ import io.muster.raft.EntryId;
 import io.muster.raft.Write;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a deleted group releases its space and stays deleted after a restart. */
+@Tag("slow")
 final class ForgottenGroupTest {
     private final CrashDevice device = new CrashDevice();
 

@@ -11,9 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the file that identifies the owner of a data directory. */
+@Tag("slow")
 final class IdentityFileTest {
     private final CrashDevice device = new CrashDevice();
 

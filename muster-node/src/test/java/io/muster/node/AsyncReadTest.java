@@ -13,8 +13,10 @@ import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class AsyncReadTest extends WithCluster {
     @Test
     void asyncReadRunsOnAnotherThreadAndFailsWithoutAQuorum() {

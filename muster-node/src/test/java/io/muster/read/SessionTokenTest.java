@@ -10,10 +10,12 @@ import io.muster.Outcome;
 import java.time.Duration;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class SessionTokenTest {
     private static final UUID CLUSTER = new UUID(0x0102_0304_0506_0708L, -2);
 

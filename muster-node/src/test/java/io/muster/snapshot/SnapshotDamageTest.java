@@ -13,9 +13,11 @@ import io.muster.raft.SnapshotMark;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a damaged snapshot never yields wrong content. */
+@Tag("slow")
 class SnapshotDamageTest {
     private static final int BYTES = 2 * CHUNK + 50;
 

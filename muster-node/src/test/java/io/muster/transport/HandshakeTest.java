@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks which peers are admitted, what rejected peers are told, and that other connections are unaffected. */
 @Timeout(60)
+@Tag("slow")
 class HandshakeTest {
     private final LoopbackTransports transports = new LoopbackTransports();
     private Member n1 = transports.start(config(0), Resolver.SYSTEM);

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Drives the locks, schedules, collections and topics to their limits and past them. */
+@Tag("slow")
 class LimitsTest {
     private static final int KIB = 1024;
     private static final int TOTAL = 3072 * KIB;

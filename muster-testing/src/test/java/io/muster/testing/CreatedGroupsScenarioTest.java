@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Crashes and partitions while groups are created and deleted. */
 @Tag("S21")
+@Tag("slow")
 class CreatedGroupsScenarioTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String ANN = "ann";

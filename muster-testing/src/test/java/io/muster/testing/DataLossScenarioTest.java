@@ -12,9 +12,11 @@ import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests nodes that restart with wiped or rolled-back data. */
+@Tag("slow")
 class DataLossScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 

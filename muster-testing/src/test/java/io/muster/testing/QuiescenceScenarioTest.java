@@ -12,9 +12,11 @@ import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that idle groups send no messages and respond as soon as they are used. */
+@Tag("slow")
 class QuiescenceScenarioTest {
     private static final int ELECTION_MILLIS = 3_000;
     private static final SimOptions PRODUCT = SimOptions.THREE_NODES.withTiming(new ElectionTiming(30, 300, 150));

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the cost of reads and the safety of leases. The client oracle checks every result. */
+@Tag("slow")
 class ReadScenarioTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
 

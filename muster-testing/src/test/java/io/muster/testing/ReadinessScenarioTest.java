@@ -9,11 +9,13 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a node is never reported as ready while it lacks entries that were committed long ago. */
+@Tag("slow")
 class ReadinessScenarioTest {
     private final SimCluster cluster = SimCluster.start(5, SimOptions.THREE_NODES);
     private final Caller caller = cluster.caller();

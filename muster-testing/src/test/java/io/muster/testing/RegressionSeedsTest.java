@@ -3,8 +3,10 @@ package io.muster.testing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RegressionSeedsTest {
     /** A learner with an old log rejects a rejoined node whose vote an interrupted promotion needs. */
     @Test

@@ -37,8 +37,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SimNodesTest {
     private static final String GROUP = "default";
     private static final WriteOptions OPTIONS = WriteOptions.of(ofSeconds(10));

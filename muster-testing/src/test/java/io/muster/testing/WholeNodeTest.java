@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests behaviour that involves the whole production node, not only its Raft core and log. */
+@Tag("slow")
 class WholeNodeTest {
     private static final SimOptions THREE = SimOptions.THREE_NODES;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class AdoptedLocksTest {
     private static final Map<String, String> KEYS =
             Map.of("muster.election-timeout", "1s", "muster.heartbeat-interval", "250ms");

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MusterTest(
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
             EntityBindingTest.Visit.class
         },
         config = "muster.shards=2")
+@Tag("slow")
 class EntityBindingTest {
     interface Account {
         @Rpc(persisted = true)

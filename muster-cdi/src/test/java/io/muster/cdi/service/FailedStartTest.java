@@ -22,9 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happens while the services attach to a simulated node, the start ends. */
+@Tag("slow")
 class FailedStartTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

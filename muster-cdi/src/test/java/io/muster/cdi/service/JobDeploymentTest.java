@@ -11,8 +11,10 @@ import io.muster.service.queue.Queues;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class JobDeploymentTest {
     @ApplicationScoped
     static class Chores {

@@ -15,8 +15,10 @@ import jakarta.inject.Named;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class OutboxBindingTest {
     @ApplicationScoped
     static class Orders {

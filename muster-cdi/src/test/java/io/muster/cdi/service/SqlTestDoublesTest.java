@@ -27,9 +27,11 @@ import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A test double of an activity with {@code sql = true} needs neither a database nor a transaction manager. */
+@Tag("slow")
 class SqlTestDoublesTest {
     private static final String ONE_SHARD = "muster.shards=1";
 

@@ -27,6 +27,7 @@ import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @MusterTest(
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
             WorkflowBindingTest.Ledger.class
         },
         config = "muster.shards=2")
+@Tag("slow")
 class WorkflowBindingTest {
     @Replicated
     public static class Ledger {

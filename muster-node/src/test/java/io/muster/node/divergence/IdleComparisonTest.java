@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two replicas of an idle group in virtual time. A digest takes 2 seconds, so a replica takes one every 100 seconds
  * while it knows of a difference, and otherwise every 20 minutes.
  */
+@Tag("slow")
 class IdleComparisonTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final Duration SEVERAL_DIGESTS = Duration.ofMinutes(6);

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PendingReadsTest {
     private static final long SEED = 1_000;
     private static final long DEADLINE = 10_000_000_000L;

@@ -15,9 +15,11 @@ import io.muster.raft.Status;
 import io.muster.wire.HandshakeInfo.Admission;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the leader n1 readmits n2, which has a new data directory. */
+@Tag("slow")
 class AutopilotTest extends AdmissionFixture {
     /** Returns the entry of n2, which has caught up, after the autopilot's changes. */
     private Membership.Member after(Standing standing, MemberInfo logged) {

@@ -10,8 +10,10 @@ import io.muster.raft.EntryId;
 import io.muster.raft.Message;
 import io.muster.wire.HandshakeInfo.Admission;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class IdentityFenceTest extends AdmissionFixture {
     /** Guards against: a leader removed from another group ignores the reads of replaced members. */
     @Test

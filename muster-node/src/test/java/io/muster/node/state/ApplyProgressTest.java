@@ -28,9 +28,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The state machine advances a manual clock, so that one iteration of the applier takes minutes. */
+@Tag("slow")
 class ApplyProgressTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long STUCK = 30 * SECOND;

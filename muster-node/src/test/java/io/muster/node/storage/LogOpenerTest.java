@@ -31,10 +31,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node accepts a custom log and device only if they match its data directory. */
+@Tag("slow")
 class LogOpenerTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // JUnit sets it

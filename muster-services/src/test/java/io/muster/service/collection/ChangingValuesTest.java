@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The collections with values that change in place, lack {@code equals}, or get another class in a release. */
+@Tag("slow")
 class ChangingValuesTest {
     static final class Basket {
         List<String> items = new ArrayList<>();

@@ -10,8 +10,10 @@ import io.muster.ServiceException;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClusterLatchTest extends CollectionFixture {
     private ClusterLatch latch(String node) {
         return on(node).latch("loaded");

@@ -9,10 +9,12 @@ import io.muster.testing.SimNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores a backup that is older than the idempotency window, taken between a credit and its debit. */
+@Tag("slow")
 class LateRestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

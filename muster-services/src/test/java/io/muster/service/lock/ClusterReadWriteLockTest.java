@@ -16,8 +16,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ClusterReadWriteLockTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration MOMENT = Duration.ofMillis(300);

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+@Tag("slow")
 class RestrictionsTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Map<String, List<String>> BILLING = Map.of("role", List.of("web", "billing"));

@@ -38,9 +38,11 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The behaviour of SQL steps that H2 can show. {@link PostgresStepsTest} repeats it, and adds the locks. */
+@Tag("slow")
 class JdbcStepsTest {
     static final Duration LONG = Duration.ofSeconds(30);
     static final Bytes ONE = Bytes.of(new byte[] {1});

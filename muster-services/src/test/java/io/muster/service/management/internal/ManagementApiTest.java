@@ -20,8 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ManagementApiTest {
     private static final String ADMIN = "a".repeat(32);
     private static final String MONITOR = "m".repeat(32);

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replays of arguments that are stored as JSON, which earlier releases have recorded with sorted members. */
 @SuppressWarnings("NonApiType") // A declared LinkedHashMap promises an order.
+@Tag("slow")
 class JsonArgumentsTest extends JournalFixture {
     private List<String> names = List.of("a", "b");
 

@@ -16,9 +16,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A committed SQL step that was not undone, and to which a retry passes other arguments. */
+@Tag("slow")
 class RetryOfSqlStepsTest extends RetryFixture {
     private final JdbcDataSource database = new JdbcDataSource();
 

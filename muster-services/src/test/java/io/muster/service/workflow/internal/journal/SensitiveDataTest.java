@@ -21,9 +21,11 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.logging.LogRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The values in the details of an execution, on nodes with and without its classes. */
+@Tag("slow")
 class SensitiveDataTest extends JournalFixture {
     private static final String NUMBER = "4111111111111111";
     private static final String PIN = "pin-7391";
