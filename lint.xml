@@ -34,7 +34,8 @@
         <version>${checkstyle-plugin.version}</version>
         <configuration>
           <configLocation>${project.basedir}/config/checkstyle/checkstyle.xml</configLocation>
-          <propertyExpansion>cfg=${project.basedir}/config/checkstyle</propertyExpansion>
+          <!-- A URI, because the plugin reads this text as Latin-1, which would break a path with accents. -->
+          <propertyExpansion>cfg=${project.baseUri}config/checkstyle</propertyExpansion>
           <sourceDirectories>${project.basedir}</sourceDirectories>
           <includes>muster-*/src/main/java/**/*.java,muster-*/src/test/java/**/*.java,muster-runtimes/*/src/*/java/**/*.java,muster-runtimes/application/java/**/*.java</includes>
           <violationSeverity>error</violationSeverity>
