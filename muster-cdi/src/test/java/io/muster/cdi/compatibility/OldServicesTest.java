@@ -47,6 +47,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,10 +57,12 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Opens the data of all services as {@link ServicesRecorder} wrote it with a release, and finishes the open work. The
  * clock starts shortly after the recording, and then jumps past the recorded timers.
  */
+@Tag("slow")
 @Isolated("sets the clock of every node in the JVM")
 class OldServicesTest {
     private final ReleasedCode code = new ReleasedCode(false);
     private final ReleasedLevel3 level3 = new ReleasedLevel3(false);
+    private final ReleasedLevel4 level4 = new ReleasedLevel4(false);
     private final Properties facts = new Properties();
     private Services node;
 
@@ -82,7 +85,10 @@ class OldServicesTest {
         "f885d297/snapshots.zip, true",
         "674c547d/log.zip, false",
         "674c547d/snapshots.zip, true",
-        "674c547d/compressed.zip, true"
+        "674c547d/compressed.zip, true",
+        "4539715e/log.zip, false",
+        "4539715e/snapshots.zip, true",
+        "4539715e/compressed.zip, true"
     })
     void aClusterFinishesTheWorkInItsDirectories(String archive, boolean snapshots) throws Exception {
         unpack(archive);
@@ -101,7 +107,13 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"f885d297/backup.zip", "674c547d/backup.zip", "674c547d/encrypted-backup.zip"})
+    @CsvSource({
+        "f885d297/backup.zip",
+        "674c547d/backup.zip",
+        "674c547d/encrypted-backup.zip",
+        "4539715e/backup.zip",
+        "4539715e/encrypted-backup.zip"
+    })
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
         unpack(archive);
         try (InputStream in = Files.newInputStream(root.resolve(ServicesRecorder.BACKUP))) {
@@ -117,7 +129,7 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"f885d297/backup.zip", "674c547d/backup.zip"})
+    @CsvSource({"f885d297/backup.zip", "674c547d/backup.zip", "4539715e/backup.zip"})
     void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
         unpack(archive);
         // Its factory would start a real node instead of the simulated one.
@@ -130,7 +142,14 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"f885d297/log.zip", "f885d297/snapshots.zip", "674c547d/log.zip", "674c547d/snapshots.zip"})
+    @CsvSource({
+        "f885d297/log.zip",
+        "f885d297/snapshots.zip",
+        "674c547d/log.zip",
+        "674c547d/snapshots.zip",
+        "4539715e/log.zip",
+        "4539715e/snapshots.zip"
+    })
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
         unpack(archive);
         try (Container container = ReleasedStream.start(root)) {
@@ -146,6 +165,17 @@ class OldServicesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"4539715e/log.zip", "4539715e/snapshots.zip"})
+    void aFullShardKeepsTheSameResultsAndReceipts(String archive) throws IOException {
+        unpack(archive);
+        try (ReleasedFullShard shard = new ReleasedFullShard(root)) {
+            String pages = shard.pages();
+            assertEquals(facts.get("pages"), pages);
+            assertTrue(pages.contains("receipt") && !pages.endsWith("receipt"), pages);
+        }
+    }
+
     private void unpack(String archive) throws IOException {
         Archives.unpack(archive, root);
         try (InputStream in = Files.newInputStream(root.resolve(ServicesRecorder.FACTS))) {
@@ -155,8 +185,8 @@ class OldServicesTest {
 
     private void finish(ReleasedCluster cluster, boolean restored) throws Exception {
         node = cluster.first();
-        boolean hasLevel3 = facts.containsKey("level");
-        if (hasLevel3) {
+        int level = Integer.parseInt(facts.getProperty("level", "1"));
+        if (level >= 3) {
             level3.checkStored(cluster);
         }
         checkLocks();
@@ -170,6 +200,7 @@ class OldServicesTest {
         assertEquals(List.of("bob"), accountsWith(StoredMessage.State.DEAD));
         cluster.nodes().forEach(code::register);
         cluster.nodes().forEach(level3::register);
+        cluster.nodes().forEach(level4::register);
         assertEquals(List.of(), node.workflows().verify());
 
         advanceTo(START.plus(Duration.ofHours(2)));
@@ -184,8 +215,11 @@ class OldServicesTest {
                         node.collections().map("map", String.class, Note.class).keySet()));
         awaitEqual(Set.of(3, 5), () -> Set.copyOf(node.collections().set("set", Integer.class)));
         checkEffects(restored);
-        if (hasLevel3) {
+        if (level >= 3) {
             level3.finish(node);
+        }
+        if (level >= 4) {
+            level4.finish(node, facts);
         }
     }
 

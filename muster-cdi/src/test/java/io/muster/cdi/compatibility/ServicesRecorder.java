@@ -70,6 +70,7 @@ public final class ServicesRecorder {
 
     private final ReleasedCode code = new ReleasedCode(true);
     private final ReleasedLevel3 level3 = new ReleasedLevel3(true);
+    private final ReleasedLevel4 level4 = new ReleasedLevel4(true);
     private final Properties facts = new Properties();
     private final ReleasedCluster cluster;
     private final Services node;
@@ -111,13 +112,15 @@ public final class ServicesRecorder {
             System.getLogger("io.muster").log(System.Logger.Level.ERROR, "the recording failed", failure);
             Runtime.getRuntime().halt(1);
         });
-        ShiftedClock.set(START);
         Path root = work.resolve(form);
         boolean snapshots = !form.equals("log");
         boolean compressed = form.equals("compressed");
         Path backup = Files.createDirectories(work.resolve(compressed ? "encrypted-backup" : "backup"));
+        String pages = ReleasedFullShard.record(root, START, snapshots);
+        ShiftedClock.set(START);
         recordStream(root, snapshots);
         ServicesRecorder recorder = new ServicesRecorder(root, compressed ? compression(backup) : Map.of());
+        recorder.facts.put("pages", pages);
         recorder.record();
         if (snapshots) {
             recorder.backUp(backup);
@@ -155,6 +158,7 @@ public final class ServicesRecorder {
     private void record() throws Exception {
         cluster.nodes().forEach(code::register);
         cluster.nodes().forEach(level3::register);
+        cluster.nodes().forEach(level4::register);
         cluster.awaitLeaders();
         await("placement is settled", () -> node.sharding().placement().settled());
         // A leader that moves interrupts the blocked calls.
@@ -165,6 +169,7 @@ public final class ServicesRecorder {
                                 .distinct()
                                 .count()
                         == ReleasedCluster.NODES);
+        ReleasedLevel4.awaitLevel(cluster);
         recordCollections(node.collections());
         recordTopic(node.topics().durable("notes", Note.class));
         recordLocks();
@@ -172,7 +177,8 @@ public final class ServicesRecorder {
         recordEntities(ReleasedCode.accounts(node));
         recordWorkflows(node.workflows());
         level3.record(cluster);
-        facts.put("level", "3");
+        level4.record(node, facts);
+        facts.put("level", "4");
         await("three calls block", () -> code.keys.size() == 3);
         facts.putAll(code.keys);
         facts.put("placement", cluster.placement());
@@ -282,7 +288,7 @@ public final class ServicesRecorder {
         saveFacts(root);
     }
 
-    private static void snapshot(MusterNode node) {
+    static void snapshot(MusterNode node) {
         for (String group : node.groups()) {
             if (!node.status(group).role().equals("REMOTE")) {
                 node.administration().snapshot(group, TIMEOUT);
