@@ -117,7 +117,30 @@ public final class Samples {
                 new Tickets("n1", Map.of("jwt", Payload.wrap(new byte[] {1, 2, 3})))
                         .encode()
                         .array());
+        all.put("hello-client", helloOfClient());
         return all;
+    }
+
+    /** A client has no cluster id, no address and no data directory. */
+    private static byte[] helloOfClient() {
+        String id = "web~0123456789abcdef";
+        Hello hello = new Hello(
+                1,
+                1,
+                ClusterId.UNKNOWN,
+                "orders",
+                id,
+                NodeKey.of(id),
+                7,
+                Hello.BULK,
+                "n2",
+                64 << 20,
+                8 << 20,
+                300,
+                3000,
+                -1,
+                HandshakeInfo.NONE);
+        return HelloCodec.encode(hello, FrameKind.HELLO).array();
     }
 
     /** Returns handshakes with different optional fields. */

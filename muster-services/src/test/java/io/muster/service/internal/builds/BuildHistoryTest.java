@@ -10,6 +10,7 @@ import io.muster.bytecode.CodeSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The order of builds that come in different jars. */
 class BuildHistoryTest {
+
+    // The release 4539715e wrote these bytes for the history `second`, and every later one must read them.
+    private static final String STORED =
+            "81a3616c6c9282aa646566696e6974696f6e84a4636f646502a46e616d65a54f72646572a776657273696f6e00a76d65"
+                    + "6d6265727392a26964a6726567696f6ea573696e6365ccc882aa646566696e6974696f6e84a4636f646501a46e616d65"
+                    + "a54f72646572a776657273696f6e00a76d656d6265727391a26964a573696e63656491f4d6da";
 
     private static Definition order(long jar, String... members) {
         return new Definition(jar, "Order", 0, List.of(members));
@@ -78,6 +85,16 @@ class BuildHistoryTest {
         long revision = first.revision();
         first.merge(node(order(3, "x".repeat(2000)), 300).entries());
         assertEquals(revision, first.revision());
+    }
+
+    @Test
+    void theFileOfAReleaseIsRead(@TempDir Path directory) throws IOException {
+        Files.createFile(directory.resolve("node.id"));
+        Files.write(directory.resolve("definitions.state"), HexFormat.of().parseHex(STORED));
+        Map<String, String> keys = Map.of("muster.data.dir", directory.toString());
+        BuildHistory restarted = new BuildHistory();
+        new HistoryFile(MusterConfig.read(keys::get, keys.keySet()).orThrow()).load(restarted);
+        assertEquals(second.entries(), restarted.entries());
     }
 
     @Test
