@@ -9,12 +9,15 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -32,8 +35,21 @@ final class Samples {
             return List.of(of(list.getActualTypeArguments()[0], name), List.of());
         }
         if (type instanceof ParameterizedType map && map.getRawType() == SortedMap.class) {
-            return List.of(new TreeMap<>(
-                    Map.of(name, of(map.getActualTypeArguments()[1], name).getFirst())));
+            return List.of(new TreeMap<>(Map.of(
+                    of(map.getActualTypeArguments()[0], name).getFirst(),
+                    of(map.getActualTypeArguments()[1], name).getFirst())));
+        }
+        if (type instanceof ParameterizedType map && map.getRawType() == Map.class) {
+            return List.of(Map.of(
+                    of(map.getActualTypeArguments()[0], name).getFirst(),
+                    of(map.getActualTypeArguments()[1], name).getFirst()));
+        }
+        if (type instanceof ParameterizedType set && set.getRawType() == Set.class) {
+            return List.of(Set.of(of(set.getActualTypeArguments()[0], name).getFirst()));
+        }
+        if (type instanceof ParameterizedType optional && optional.getRawType() == Optional.class) {
+            return List.of(
+                    Optional.of(of(optional.getActualTypeArguments()[0], name).getFirst()), Optional.empty());
         }
         Class<?> raw = (Class<?>) type;
         if (raw.isEnum()) {
@@ -79,11 +95,12 @@ final class Samples {
     private static List<Object> scalars(Class<?> type, String name) {
         int number = 1 + Math.floorMod(name.hashCode(), 999);
         return switch (type.getSimpleName()) {
-            case "boolean" -> List.of(true, false);
-            case "int" -> List.of(number);
+            case "boolean", "Boolean" -> List.of(true, false);
+            case "int", "Integer" -> List.of(number);
             case "long", "Long" -> List.of(10_000_000_000L + number);
             case "String" -> List.of(name);
             case "Duration" -> List.of(Duration.ofSeconds(number));
+            case "Instant" -> List.of(Instant.ofEpochSecond(number));
             case "UUID" -> List.of(new UUID(number, -number));
             case "Bytes" -> List.of(create(type, (Object) new byte[] {0, (byte) number, -1}));
             default -> throw new IllegalArgumentException("no sample of " + type.getName() + ": add one here");
@@ -135,6 +152,12 @@ final class Samples {
                         .map(component -> component.getName() + "=" + describe(field(record, component.getName())))
                         .collect(Collectors.joining(", ", record.getClass().getSimpleName() + "(", ")"));
             case List<?> list -> list.stream().map(Samples::describe).toList().toString();
+            case Optional<?> optional -> optional.map(Samples::describe).orElse("empty");
+            case Map<?, ?> map
+            when map.values().stream().anyMatch(Record.class::isInstance) ->
+                map.entrySet().stream()
+                        .map(entry -> describe(entry.getKey()) + "=" + describe(entry.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
             case Enum<?> constant -> constant.name();
             case Duration duration -> duration.toMillis() + "ms";
             default ->

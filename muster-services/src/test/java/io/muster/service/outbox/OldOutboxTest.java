@@ -22,7 +22,7 @@ class OldOutboxTest extends OutboxFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "674c547d")
+    @ValueSource(strings = {"674c547d", "4539715e"})
     void everyKindOfRowIsRelayedWithItsContext(String release) throws IOException, SQLException {
         execute("drop table if exists muster_outbox");
         ReleasedTables.load(connection, release, "outbox");
