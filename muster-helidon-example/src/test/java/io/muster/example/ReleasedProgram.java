@@ -52,12 +52,8 @@ final class ReleasedProgram {
 
     /** Writes {@code target/NAME.jar}, whose class path is that of a jar of the example, and returns that file. */
     Path jar(String name, String mainClass, Path exampleJar) throws IOException {
-        Manifest manifest;
-        try (JarFile example = new JarFile(exampleJar.toFile())) {
-            manifest = example.getManifest();
-        }
+        Manifest manifest = manifestOf(exampleJar);
         Attributes attributes = manifest.getMainAttributes();
-        attributes.put(Attributes.Name.MAIN_CLASS, mainClass);
         attributes.put(
                 Attributes.Name.CLASS_PATH,
                 Stream.of(attributes.getValue(Attributes.Name.CLASS_PATH).split(" "))
@@ -67,6 +63,29 @@ final class ReleasedProgram {
                                 .toUri()
                                 .toString())
                         .collect(Collectors.joining(" ")));
+        return pack(name, mainClass, manifest);
+    }
+
+    /**
+     * Writes {@code target/NAME.jar} with a copy of this build's libraries beside it, as Maven does. The program's
+     * tests can then build further jars from its manifest.
+     */
+    void jarWithLibraries(String name, String mainClass) throws IOException {
+        Path libraries = Files.createDirectories(classes.resolveSibling("libs"));
+        for (Path library : filesIn(TARGET.resolve("libs"))) {
+            Files.copy(library, libraries.resolve(library.getFileName()));
+        }
+        pack(name, mainClass, manifestOf(TARGET.resolve("muster-helidon-example.jar")));
+    }
+
+    private static Manifest manifestOf(Path jar) throws IOException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            return file.getManifest();
+        }
+    }
+
+    private Path pack(String name, String mainClass, Manifest manifest) throws IOException {
+        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, mainClass);
         Path manifestFile = classes.resolveSibling("MANIFEST.MF");
         try (var out = Files.newOutputStream(manifestFile)) {
             manifest.write(out);

@@ -26,9 +26,17 @@ class ReleasedProgramsIT {
     private static final String TEMPLATE = "muster-archetype/src/main/resources/archetype-resources";
     private static final String CLI = "muster-cli/target/muster-cli.jar";
 
-    /** The sources that are no part of a program: they use internal classes, or build an earlier release. */
-    private static final List<String> NOT_PROGRAMS =
-            List.of("io/muster/config/ConfigPageTest.java", "io/muster/example/UpgradeIT.java");
+    /**
+     * The sources that are no part of a program: they use internal classes or other files of the checkout, or run the
+     * code of an earlier release.
+     */
+    private static final List<String> NOT_PROGRAMS = List.of(
+            "io/muster/config/ConfigPageTest.java",
+            "io/muster/example/DeploymentIT.java",
+            "io/muster/example/FrozenApplicationIT.java",
+            "io/muster/example/KubernetesIT.java",
+            "io/muster/example/ReleasedProgramsIT.java",
+            "io/muster/example/UpgradeIT.java");
 
     private static final List<String> LIBRARIES =
             List.of("muster-node", "muster-testing", "muster-services", "muster-cdi");
@@ -36,6 +44,7 @@ class ReleasedProgramsIT {
     /** The tests of the libraries that use only the API and read no file of the checkout. A release may lack some. */
     private static final Set<String> API_TESTS = Set.of(
             "AnswerTest",
+            "ApplicationExceptionsTest",
             "BulkAndNoticesTest",
             "BusyReplicaTest",
             "CallerTest",
@@ -45,20 +54,25 @@ class ReleasedProgramsIT {
             "HostNameTest",
             "JobBindingTest",
             "LargeMapTest",
+            "LazyIndexTest",
             "MisfireBindingTest",
             "PlantedViolationTest",
             "PublishedEventsTest",
             "RateTest",
             "RecorderTest",
             "RegisteredCodeTest",
+            "ReplicatedMethodTest",
             "SeatsTest",
             "SessionTokenTest",
             "ShardBackupTest",
+            "SharedObjectsTest",
             "SimulatedApplicationTest",
             "TaskBindingTest",
             "TestDoublesTest",
             "UserCodeTest",
             "UserErrorsTest",
+            "VoidedBeanWriteTest",
+            "VoidedCommandTest",
             "WorkflowBindingTest");
 
     /** The tests that expect a wrong result, as {@code COMMIT Class#method}, each with that result. */
@@ -82,6 +96,7 @@ class ReleasedProgramsIT {
             "OperationsIT",
             "OrdersIT#keepTheirContractUnderFaults",
             "PlacementIT",
+            "RepairsIT",
             "TemporalOrdersIT",
             "WalletsIT");
 
@@ -89,7 +104,7 @@ class ReleasedProgramsIT {
     Path root;
 
     @ParameterizedTest
-    @ValueSource(strings = {"2c77144", "f885d297", "674c547d"})
+    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e"})
     void theExamplePassesItsOwnTests(String release) throws Exception {
         GitHistory.extract(release, EXAMPLE, root);
         for (String source : NOT_PROGRAMS) {
@@ -98,12 +113,12 @@ class ReleasedProgramsIT {
         Files.createDirectories(root.resolve(CLI).getParent());
         Files.copy(Path.of("..", CLI), root.resolve(CLI));
         ReleasedProgram example = ReleasedProgram.compile(root.resolve(EXAMPLE));
-        example.jar(EXAMPLE, "io.muster.example.Main");
+        example.jarWithLibraries(EXAMPLE, "io.muster.example.Main");
         example.test(leftOut(release));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2c77144", "f885d297", "674c547d"})
+    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e"})
     void theTestsThatUseOnlyTheApiPass(String release) throws Exception {
         GitHistory.extract(release, "*/src/test/java/*", root);
         List<Path> roots = LIBRARIES.stream()
@@ -130,7 +145,7 @@ class ReleasedProgramsIT {
 
     /** The first release has no archetype. */
     @ParameterizedTest
-    @ValueSource(strings = {"f885d297", "674c547d"})
+    @ValueSource(strings = {"f885d297", "674c547d", "4539715e"})
     void theGeneratedServiceKeepsItsWritesAndKeysWhenItsLeaderIsKilled(String release) throws Exception {
         Path jar = ReleasedProgram.compile(generate(release)).jar("service", "io.helidon.Main");
         List<String> command = ProcessCluster.javaJar(jar, "-XX:TieredStopAtLevel=1");

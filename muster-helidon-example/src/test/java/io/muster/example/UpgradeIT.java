@@ -1,6 +1,7 @@
 package io.muster.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
@@ -27,14 +28,18 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Upgrades three processes from a release to this build, one at a time, under orders, deposits and locks. */
+/**
+ * Upgrades three processes from a release to this build, one at a time, under orders, deposits and locks. If the
+ * release has clients, one of them takes its share of the calls, and is never upgraded.
+ */
 @Tag("deep")
 class UpgradeIT {
     private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
@@ -52,24 +57,32 @@ class UpgradeIT {
     private volatile boolean loading = true;
     private ProcessCluster cluster;
 
+    /** The processes that get the calls: the members, and the client if there is one. */
+    private volatile List<NodeProcess> targets;
+
     @TempDir
     Path directory;
 
     private record Load(AtomicInteger rounds, CompletableFuture<Void> end) {}
 
     @ParameterizedTest
-    @ValueSource(strings = {"674c547d", "f885d297"})
-    void everyAcknowledgedCallTakesEffectOnce(String release) throws Exception {
+    @CsvSource({"4539715e, true", "674c547d, false", "f885d297, false"})
+    void everyAcknowledgedCallTakesEffectOnce(String release, boolean hasClients) throws Exception {
         Path released = ReleasedExample.jar(release);
         for (String id : List.of("n1", "n2", "n3")) {
             install(id, released);
         }
         try (TestSink sink = new TestSink();
                 ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink));
+                ProcessCluster clients = hasClients ? startClient(released, started) : null;
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster = started;
+            targets = cluster.nodes();
             try {
                 cluster.awaitReady();
+                if (hasClients) {
+                    addClient(clients, callers);
+                }
                 Load orders = start(callers, this::order);
                 Load deposits = start(callers, this::deposit);
                 start(callers, round -> lock());
@@ -80,8 +93,11 @@ class UpgradeIT {
                 checkOrders(orders.rounds().get(), sink);
                 checkDeposits(deposits.rounds().get());
                 cluster.awaitReady();
+                if (hasClients) {
+                    checkClient(clients, sink);
+                }
             } catch (AssertionError | RuntimeException e) {
-                throw cluster.failure(e);
+                throw cluster.failure(hasClients ? clients.failure(e) : e);
             } finally {
                 loading = false;
                 callers.shutdownNow();
@@ -93,6 +109,47 @@ class UpgradeIT {
     private List<String> command(TestSink sink) {
         return ProcessCluster.javaJar(
                 directory.resolve("{id}.jar"), "-XX:TieredStopAtLevel=1", "-Dmuster.shards=4", sink.option());
+    }
+
+    /** Starts a client as the only process of a second cluster. The later of two equal options counts. */
+    private ProcessCluster startClient(Path jar, ProcessCluster members) {
+        String peers = members.nodes().stream()
+                .map(node -> node.id() + "=127.0.0.1:" + node.clusterPort())
+                .collect(Collectors.joining(","));
+        List<String> command = ProcessCluster.javaJar(
+                jar,
+                "-XX:TieredStopAtLevel=1",
+                "-Dmuster.shards=4",
+                "-Dmuster.role=client",
+                "-Dmuster.node.id=web",
+                "-Dmuster.peers=" + peers);
+        return ProcessCluster.startWithoutProxies(1, directory.resolve("client"), command);
+    }
+
+    private void addClient(ProcessCluster clients, ExecutorService callers) {
+        clients.awaitReady();
+        NodeProcess client = clients.nodes().getFirst();
+        targets = Stream.concat(targets.stream(), Stream.of(client)).toList();
+        start(callers, round -> count(client, round));
+    }
+
+    /** Writes to a bean and reads it, through one process. */
+    private void count(NodeProcess node, int round) {
+        Answer written = call(200, any -> node.http().post("/counters/c/add?delta=1", "text/plain", "", "c" + round));
+        assertEquals(Integer.toString(round + 1), written.field("value"));
+        Answer read = call(200, any -> node.http().get("/counters/c"));
+        assertEquals(written.field("value"), read.field("value"));
+    }
+
+    /** The old client alone runs an order and takes a lock on the upgraded members. */
+    private void checkClient(ProcessCluster clients, TestSink sink) {
+        clients.awaitReady();
+        targets = clients.nodes();
+        assertFalse(Files.exists(targets.getFirst().data()), "a client has no data directory");
+        String runId = startOrder("last");
+        approve("last");
+        checkOrder("last", runId, sink);
+        lock();
     }
 
     private void install(String id, Path jar) throws IOException {
@@ -180,22 +237,24 @@ class UpgradeIT {
 
     private void checkOrders(int count, TestSink sink) {
         IntStream.range(0, count).filter(round -> round % 4 == 0).forEach(round -> approve("o" + round));
-        runIds.forEach((id, runId) -> {
-            assertEquals(
-                    "COMPLETED",
-                    call(200, client -> client.get("/orders/" + id + "?waitMs=10000"))
-                            .field("state"),
-                    id);
-            assertEquals(runId, startOrder(id), id);
-            // An interrupted activity runs again with the same key, by which its receiver recognizes it.
-            List<String> effects = sink.of(id).stream()
-                    .filter(effect -> effect.status() == 200)
-                    .map(effect -> List.of(effect.kind(), effect.key()))
-                    .distinct()
-                    .map(List::getFirst)
-                    .toList();
-            assertEquals(List.of("reserve", "charge", "ship"), effects, id);
-        });
+        runIds.forEach((id, runId) -> checkOrder(id, runId, sink));
+    }
+
+    private void checkOrder(String id, String runId, TestSink sink) {
+        assertEquals(
+                "COMPLETED",
+                call(200, client -> client.get("/orders/" + id + "?waitMs=10000"))
+                        .field("state"),
+                id);
+        assertEquals(runId, startOrder(id), id);
+        // An interrupted activity runs again with the same key, by which its receiver recognizes it.
+        List<String> effects = sink.of(id).stream()
+                .filter(effect -> effect.status() == 200)
+                .map(effect -> List.of(effect.kind(), effect.key()))
+                .distinct()
+                .map(List::getFirst)
+                .toList();
+        assertEquals(List.of("reserve", "charge", "ship"), effects, id);
     }
 
     private void checkDeposits(int count) {
@@ -211,7 +270,7 @@ class UpgradeIT {
                     "the deposits arrive in " + path,
                     TIMEOUT,
                     () -> Integer.parseInt(call(200, client -> client.get(path)).field("count")) >= refs.size());
-            for (NodeProcess node : cluster.nodes()) {
+            for (NodeProcess node : targets) {
                 Answer wallet = call(200, client -> node.http().get(path));
                 assertEquals(
                         refs,
@@ -226,8 +285,8 @@ class UpgradeIT {
     private Answer call(int expected, Function<NodeClient, Answer> request) {
         AtomicReference<Answer> last = new AtomicReference<>();
         Await.until("a node answers", TIMEOUT, () -> {
-            last.set(request.apply(
-                    cluster.nodes().get(ThreadLocalRandom.current().nextInt(3)).http()));
+            NodeProcess node = targets.get(ThreadLocalRandom.current().nextInt(targets.size()));
+            last.set(request.apply(node.http()));
             return last.get() != null && !UNANSWERED.contains(last.get().code());
         });
         assertEquals(expected, last.get().code(), last.get()::toString);
