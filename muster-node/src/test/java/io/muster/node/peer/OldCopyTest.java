@@ -9,9 +9,11 @@ import io.muster.node.fixture.Directories;
 import io.muster.node.fixture.WithCluster;
 import io.muster.wire.NodeKey;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator restores an old copy of one node's data directory. */
+@Tag("slow")
 class OldCopyTest extends WithCluster {
     /** In isolation the copy reaches the recorded start count, and could form a majority with a lagging node. */
     @Test

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Relays the rows that a release left in {@code muster_outbox}. They name the types of {@link OutboxFixture}. */
+@Tag("slow")
 class OldOutboxTest extends OutboxFixture {
     @BeforeEach
     void start() throws SQLException {
