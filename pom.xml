@@ -270,7 +270,8 @@
             <forkCount>${test.jvms}</forkCount>
             <!-- Each test JVM derives its port range from its number. -->
             <!-- MessagePack, Protobuf and Eclipse Serializer use Unsafe, about which JDK 24 and newer would warn. -->
-            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
+            <!-- Libraries of the tests use SLF4J, which would warn that it has no provider. -->
+            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow -Dslf4j.internal.verbosity=ERROR -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
