@@ -85,6 +85,7 @@
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
+    <slf4j-nop.version>2.0.17</slf4j-nop.version>
     <jqwik.version>1.9.3</jqwik.version>
     <guava.version>33.4.8-jre</guava.version>
     <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
@@ -270,8 +271,7 @@
             <forkCount>${test.jvms}</forkCount>
             <!-- Each test JVM derives its port range from its number. -->
             <!-- MessagePack, Protobuf and Eclipse Serializer use Unsafe, about which JDK 24 and newer would warn. -->
-            <!-- Libraries of the tests use SLF4J, which would warn that it has no provider. -->
-            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow -Dslf4j.internal.verbosity=ERROR -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
