@@ -235,6 +235,7 @@
 
   <subpackage name="serializer">
     <allow pkg="org.eclipse.serializer"/>
+    <allow class="io.muster.codec.ZonedTimes"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.spi"/>
   </subpackage>
@@ -248,6 +249,8 @@
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
+    <allow class="io.muster.log.AtomicFiles"/>
+    <allow class="io.muster.log.FileDevice"/>
     <allow pkg="io.muster.service"/>
     <subpackage name="http">
       <allow pkg="com.sun.net.httpserver"/>

@@ -142,22 +142,15 @@ public final class IdentityFile {
 
     private static IdentityFile create(
             LogDevice device, LogOwner owner, int blockBytes, RandomGenerator random, InstantSource clock) {
-        if (device.exists(NEW)) {
-            device.delete(NEW);
-            // Otherwise a power loss could restore the deleted file under the name of its successor.
-            device.forceDirectory("");
-        }
+        
         long incarnation = random.nextLong() | 1;
         LogIdentity fresh =
                 new LogIdentity(owner, incarnation, random.nextLong(), clock.millis(), blockBytes, true, 0, null);
-        try (LogDevice.File file = device.create(NEW, 2L * SLOT)) {
+        AtomicFiles.replace(device, NAME, NEW, 2L * SLOT, file -> {
             // both slots from the start, so that there is never only one copy
             file.write(SLOT, encode(fresh, 1));
             file.write(0, encode(fresh, 2));
-            file.force();
-        }
-        device.rename(NEW, NAME);
-        device.forceDirectory("");
+            });
         return new IdentityFile(device, fresh, 2);
     }
 

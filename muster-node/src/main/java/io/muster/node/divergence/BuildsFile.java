@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.log.AtomicFiles;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
@@ -25,7 +26,7 @@ import java.util.zip.CRC32C;
 public final class BuildsFile {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String NAME = "builds";
-    private static final String TEMPORARY = NAME + ".tmp";
+    
     private static final int BYTES_MAX = 64 << 20;
 
     private final LogDevice files;
@@ -80,18 +81,7 @@ public final class BuildsFile {
         });
         byte[] content = out.toByteArray();
         try {
-            if (files.exists(TEMPORARY)) {
-                files.delete(TEMPORARY);
-            }
-            try (LogDevice.File file = files.create(TEMPORARY, 0)) {
-                file.write(
-                        0,
-                        ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)),
-                        ByteBuffer.wrap(content));
-                file.force();
-            }
-            files.rename(TEMPORARY, NAME);
-            files.forceDirectory("");
+            AtomicFiles.replace(files, NAME, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)), ByteBuffer.wrap(content));
         } catch (UncheckedIOException e) {
             LOG.log(
                     Level.WARNING,

@@ -1,5 +1,6 @@
 package io.muster.node.peer;
 
+import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.record.RecordFormat;
@@ -73,19 +74,12 @@ public final class NodeMetadataFile {
                 found.confirm(device);
                 return found;
             }
-            if (device.exists(NEW)) {
-                device.delete(NEW);
-                // Otherwise a power loss could bring the old content back under the final name.
-                device.forceDirectory("");
-            }
+            
             NodeMetadata first = found == null ? fresh : found.metadata;
-            try (LogDevice.File file = device.create(NEW, 2L * SLOT)) {
+            AtomicFiles.replace(device, NAME, NEW, 2L * SLOT, file -> {
                 file.write(0, encode(first, 2));
                 file.write(SLOT, encode(first, 1));
-                file.force();
-            }
-            device.rename(NEW, NAME);
-            device.forceDirectory("");
+                });
             return new NodeMetadataFile(device, first, 2);
         } catch (UncheckedIOException e) {
             throw new LogFailedException(NAME, 0, "cannot read or create the node metadata of this data directory", e);

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.log.AtomicFiles;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
@@ -94,23 +95,14 @@ public final class KeptSnapshots {
             throw new IOException(
                     "the disk is full, or " + DIRECTORY + "/ has " + PER_GROUP_MAX + " copies of the group");
         }
-        if (files.exists(TEMPORARY)) {
-            files.delete(TEMPORARY);
-        }
         String description = values.substring(0, Math.min(values.length(), DESCRIPTION_MAX));
-        try (LogDevice.File file = files.create(TEMPORARY, 0)) {
-            BackupFormat.write(
+        AtomicFiles.replace(files, path, TEMPORARY, 0, file -> BackupFormat.write(
                     appending(file),
                     clock.instant(),
                     node,
                     List.of(new Backup.Part(name, group, last.index(), last.term(), bytes)),
                     new BackupOptions(description, 0, BackupKeys.NONE),
-                    (part, out) -> snapshot.transferTo(out));
-            file.force();
-        }
-        files.rename(TEMPORARY, path);
-        files.forceDirectory(DIRECTORY);
-        files.forceDirectory("");
+                    (part, out) -> snapshot.transferTo(out)));
         kept.put(path, description);
     }
 

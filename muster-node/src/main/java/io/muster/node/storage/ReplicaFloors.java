@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.log.AtomicFiles;
 import io.muster.DeploymentRejectedException;
 import io.muster.Outcome;
 import io.muster.StorageException;
@@ -122,17 +123,7 @@ public final class ReplicaFloors {
                 bytes.putInt(group).putLong(row.term).putLong(row.vote).putLong(row.floor));
         int end = bytes.position();
         bytes.putInt(end, RecordFormat.crc(bytes, 0, end));
-        if (device.exists(NEW)) {
-            device.delete(NEW);
-            // Otherwise a power loss could bring the old content back under the final name.
-            device.forceDirectory("");
-        }
-        try (LogDevice.File file = device.create(NEW, 0)) {
-            file.write(0, bytes.clear());
-            file.force();
-        }
-        device.rename(NEW, NAME);
-        device.forceDirectory("");
+        AtomicFiles.replace(device, NAME, NEW, 0, file -> file.write(0, bytes.clear()));
         rows = next;
     }
 

@@ -1,5 +1,6 @@
 package io.muster.node.voiding;
 
+import io.muster.log.AtomicFiles;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.log.LogDevice;
@@ -25,7 +26,7 @@ final class PromiseFile {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String NAME = "promises";
-    private static final String TEMPORARY = NAME + ".tmp";
+    
     private static final int BYTES_MAX = 16 << 20;
 
     /** A write that this node has promised never to run, or else one at which it has failed. */
@@ -108,15 +109,7 @@ final class PromiseFile {
             out.integer(each.promised ? 1 : 0);
         }
         byte[] content = out.toByteArray();
-        if (files.exists(TEMPORARY)) {
-            files.delete(TEMPORARY);
-        }
-        try (LogDevice.File file = files.create(TEMPORARY, 0)) {
-            file.write(0, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)), ByteBuffer.wrap(content));
-            file.force();
-        }
-        files.rename(TEMPORARY, NAME);
-        files.forceDirectory("");
+        AtomicFiles.replace(files, NAME, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)), ByteBuffer.wrap(content));
         stored = notes;
     }
 }

@@ -1,5 +1,8 @@
 package io.muster.service.internal.builds;
 
+import io.muster.log.AtomicFiles;
+import io.muster.log.FileDevice;
+import java.io.UncheckedIOException;
 import io.muster.MusterConfig;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
@@ -22,7 +25,9 @@ final class HistoryFile {
 
     static final TypeCodec<BuildHistory.Entries> CODEC = ServiceCodecs.of(BuildHistory.Entries.class);
 
-    private final @Nullable Path file;
+    private static final String NAME = "definitions.state";
+
+private final @Nullable Path file;
     private long saved;
     private boolean warned;
 
@@ -30,7 +35,7 @@ final class HistoryFile {
         Path directory = config.storage().dataDirectory();
         // A node whose storage is not on the file system has no identity there, and keeps its history in memory.
         file = directory != null && Files.exists(directory.resolve("node.id"))
-                ? directory.resolve("definitions.state")
+                ? directory.resolve(NAME)
                 : null;
     }
 
@@ -59,15 +64,9 @@ final class HistoryFile {
             return;
         }
         try {
-            Path next = Files.write(
-                    file.resolveSibling("definitions.state.tmp"),
-                    withChecksum(CODEC.encode(history.entries())),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.SYNC);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-            saved = revision;
-        } catch (IOException e) {
+            AtomicFiles.replace(new FileDevice(file.resolveSibling("")), NAME, ByteBuffer.wrap(withChecksum(CODEC.encode(history.entries()))));
+saved = revision;
+} catch (UncheckedIOException e) {
             warn("write", e);
         }
     }
