@@ -2,6 +2,7 @@ package io.muster.apply;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
+import io.muster.codec.MalformedValueException;
 import io.muster.raft.Entry;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -15,6 +16,7 @@ final class CommandRunner {
     private final CommandHandler handler;
     // The command that the handler is running, or that has thrown.
     private byte @Nullable [] running;
+    private boolean checking;
 
     CommandRunner(CommandHandler handler) {
         this.handler = handler;
@@ -61,7 +63,9 @@ final class CommandRunner {
     @Nullable
     String unknownPart(ApplicationCode code, byte[] command) {
         running = command;
+        checking = true;
         String unknown = code.unknownPart(command);
+        checking = false;
         end();
         return unknown;
     }
@@ -80,6 +84,11 @@ final class CommandRunner {
             String detail =
                     handler.describe(running) + " threw " + thrown.getClass().getName();
             return new WriteFailedException(entry.index(), detail, null, thrown);
+        }
+        if (running != null && (checking || MalformedValueException.isLocal(thrown))) {
+            // Another replica may have decoded it, so this one must not skip it on its own.
+            return new WriteFailedException(
+                    entry.index(), handler.describe(running) + " has a value that cannot be decoded", null, thrown);
         }
         ApplyHaltedException failure = new ApplyHaltedException(entry.index(), thrown.toString(), null);
         failure.initCause(thrown);

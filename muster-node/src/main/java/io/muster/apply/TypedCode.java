@@ -26,6 +26,9 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands) impl
             commands.decode(command);
             return losses.names().isEmpty() ? null : String.join(", ", losses.names());
         } catch (MalformedValueException e) {
+            if (MalformedValueException.isLocal(e) && Unpacker.wellFormed(command)) {
+                throw e;
+            }
             // Bytes that no build can have written are rejected when they are applied.
             return Unpacker.wellFormed(command) ? "this command (" + e.getMessage() + ")" : null;
         }

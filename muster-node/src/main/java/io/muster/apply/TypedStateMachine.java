@@ -19,6 +19,7 @@ import io.muster.codec.StateObject;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.Unpacker;
+import io.muster.codec.ZonedTimes;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
@@ -205,6 +206,7 @@ public final class TypedStateMachine
         try {
             value = machine.apply(decoded, context);
         } catch (Exception e) {
+            ZonedTimes.rethrowIfZoneIsUnknown(e);
             return failed(e);
         }
         try {

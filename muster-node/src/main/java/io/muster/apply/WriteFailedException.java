@@ -4,8 +4,9 @@ import io.muster.ApplyHaltedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when one write has made a replica's state unusable: it threw an {@link Error}, or it ran although the group
- * has voided it. Unlike the other reasons to halt, this one can be overcome without another build.
+ * Thrown when one write has made a replica's state unusable: it threw an {@link Error}, has a value that this node
+ * cannot decode, or ran although the group has voided it. Unlike the other reasons to halt, this one can be overcome
+ * without another build.
  */
 public final class WriteFailedException extends ApplyHaltedException {
 

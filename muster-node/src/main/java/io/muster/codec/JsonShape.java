@@ -4,6 +4,7 @@ import io.muster.json.JsonText;
 import io.muster.spi.JsonBinding;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.time.zone.ZoneRulesException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements Shape<Object> {
     private static final int DETAIL_MAX = 300;
+    private static final int CAUSES_MAX = 16;
     private static final Pattern EXPONENT = Pattern.compile("\\dE\\d");
 
     /** Returns the JSON tree of a value. */
@@ -49,8 +52,27 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
             String detail = open
                     ? e.toString().lines().findFirst().orElse("")
                     : e.getClass().getName();
-            throw new IllegalArgumentException(
-                    detail.substring(0, Math.min(detail.length(), DETAIL_MAX)), open ? e : null);
+            throw new RejectedException(
+                    detail.substring(0, Math.min(detail.length(), DETAIL_MAX)), open ? e : null, lacksZone(e));
+        }
+    }
+
+    private static boolean lacksZone(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(ZoneRulesException.class::isInstance);
+    }
+
+    /** Thrown when the JSON library rejects a tree. */
+    static final class RejectedException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        /** Whether the tree names a time zone that this JDK does not know. */
+        final boolean lacksZone;
+
+        RejectedException(String detail, @Nullable Throwable cause, boolean lacksZone) {
+            super(detail, cause);
+            this.lacksZone = lacksZone;
         }
     }
 

@@ -13,18 +13,20 @@ public final class MalformedValueException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final long position;
+    private final boolean local;
 
     MalformedValueException(long position, String reason) {
-        this(position, reason, null);
+        this(position, reason, null, false);
     }
 
-    MalformedValueException(long position, String reason, @Nullable Throwable cause) {
-        this("at byte " + position + ": " + reason, position, cause);
+    MalformedValueException(long position, String reason, @Nullable Throwable cause, boolean local) {
+        this("at byte " + position + ": " + reason, position, cause, local);
     }
 
-    private MalformedValueException(String message, long position, @Nullable Throwable cause) {
+    private MalformedValueException(String message, long position, @Nullable Throwable cause, boolean local) {
         super(message, cause);
         this.position = position;
+        this.local = local;
     }
 
     /**
@@ -36,10 +38,23 @@ public final class MalformedValueException extends RuntimeException {
             throw failed;
         }
         if (e instanceof MalformedValueException known) {
-            return new MalformedValueException(place + ": " + known.getMessage(), known.position, known.getCause());
+            return new MalformedValueException(
+                    place + ": " + known.getMessage(), known.position, known.getCause(), known.local);
         }
+        // A JSON library judges by the classes alone, apart from the zones that it looks up.
+        boolean local = !(e instanceof JsonShape.RejectedException rejected) || rejected.lacksZone;
         return new MalformedValueException(
-                place + ": at byte " + in.position() + ": rejected by its type: " + e, in.position(), e);
+                place + ": at byte " + in.position() + ": rejected by its type: " + e, in.position(), e, local);
+    }
+
+    /**
+     * Returns whether a failure, or its cause, says that a value was rejected by code that may judge otherwise on
+     * another node with the same classes. That is a constructor, a codec of the application, or a factory of the JDK.
+     */
+    public static boolean isLocal(Throwable failure) {
+        return failure instanceof MalformedValueException known
+                ? known.local
+                : failure.getCause() instanceof MalformedValueException cause && cause.local;
     }
 
     /** Returns the offset of the offending byte from the start of the value. */

@@ -126,7 +126,8 @@ final class ObjectShape implements Shape<Object> {
         try {
             made = factory.make();
         } catch (RuntimeException e) {
-            throw new MalformedValueException(position, "cannot instantiate " + type.getSimpleName() + ": " + e, e);
+            throw new MalformedValueException(
+                    position, "cannot instantiate " + type.getSimpleName() + ": " + e, e, true);
         }
         return set(made, members.read(in, made));
     }

@@ -117,7 +117,8 @@ final class RecordShape implements Shape<Object> {
                     position,
                     "rejected by the constructor of " + name + ": "
                             + (open ? e : e.getClass().getName()),
-                    open ? e : null);
+                    open ? e : null,
+                    true);
         }
     }
 

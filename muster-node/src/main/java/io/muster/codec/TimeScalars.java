@@ -35,7 +35,9 @@ final class TimeScalars {
         table.put(
                 ZoneId.class,
                 Scalar.<ZoneId>of(
-                        (out, v) -> out.string(v.getId()), in -> ZoneId.of(in.string()), v -> Digests.of(v.getId())));
+                        (out, v) -> out.string(v.getId()),
+                        in -> ZonedTimes.zone(in.string()),
+                        v -> Digests.of(v.getId())));
         table.put(
                 ZonedDateTime.class,
                 Scalar.of(TimeScalars::writeZoned, TimeScalars::readZoned, TimeScalars::digestZoned));
@@ -155,7 +157,7 @@ final class TimeScalars {
     private static ZonedDateTime readZoned(Unpacker in) {
         long[] numbers = readNumbers(in, 4, 3);
         ZoneOffset offset = ZoneOffset.ofTotalSeconds(Math.toIntExact(numbers[2]));
-        return ZonedDateTime.ofLocal(local(numbers), ZoneId.of(in.string()), offset);
+        return ZonedTimes.of(local(numbers), offset, in.string());
     }
 
     private static long digestZoned(ZonedDateTime value) {

@@ -42,7 +42,7 @@ final class Utf8 {
                     .decode(ByteBuffer.wrap(bytes, from, length))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new MalformedValueException(position, "string is not UTF-8", e);
+            throw new MalformedValueException(position, "string is not UTF-8", e, false);
         }
     }
 

@@ -35,6 +35,9 @@ public interface ApplicationCode {
 
     /**
      * Returns what this code does not know of a command, such as its method or a component, or null if it knows all.
+     * The answer must depend on the classes alone, because every replica then skips the command.
+     *
+     * @throws RuntimeException if this node cannot decode the command, although another with the same classes may
      */
     @Nullable
     String unknownPart(byte[] command);

@@ -1,5 +1,6 @@
 package io.muster.serializer.eclipse;
 
+import io.muster.codec.ZonedTimes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -52,11 +53,11 @@ final class JdkTypes {
             Map.entry(LocalTime.class, LocalTime::parse),
             Map.entry(LocalDateTime.class, LocalDateTime::parse),
             Map.entry(OffsetDateTime.class, OffsetDateTime::parse),
-            Map.entry(ZonedDateTime.class, ZonedDateTime::parse),
+            Map.entry(ZonedDateTime.class, ZonedTimes::parse),
             Map.entry(Year.class, year -> Year.of(Integer.parseInt(year))),
             Map.entry(YearMonth.class, YearMonth::parse),
             Map.entry(MonthDay.class, MonthDay::parse),
-            Map.entry(ZoneId.of("UTC").getClass(), ZoneId::of));
+            Map.entry(ZoneId.of("UTC").getClass(), ZonedTimes::zone));
 
     /** Eclipse Serializer stores these by content. */
     private static final Set<Class<?>> VALUES = Set.of(

@@ -15,6 +15,7 @@ import io.muster.codec.NotEncodableException;
 import io.muster.codec.ObjectState;
 import io.muster.codec.Packer;
 import io.muster.codec.StateObject;
+import io.muster.codec.ZonedTimes;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
@@ -168,6 +169,7 @@ public final class BeanStateMachine
     }
 
     private byte[] failure(WriteMethod method, Exception exception, ApplyContext context) {
+        ZonedTimes.rethrowIfZoneIsUnknown(exception);
         if (!events.isReplayed(context.index(), context.term())) {
             // Earlier versions have answered with such an exception, so a stored entry must keep that result.
             ResultCodec.rethrowLocalError(exception);
@@ -332,6 +334,9 @@ public final class BeanStateMachine
                 // No build can have written these bytes, so they are rejected when they are applied.
                 return null;
             } catch (IllegalStateException e) {
+                if (MalformedValueException.isLocal(e)) {
+                    throw e;
+                }
                 return describe(command)
                         + (e.getCause() == null
                                 ? ""
