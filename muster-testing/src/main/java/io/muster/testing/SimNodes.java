@@ -1,6 +1,5 @@
 package io.muster.testing;
 
-import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.config.ClientIds;
 import io.muster.spi.CommandHandler;
@@ -60,6 +59,7 @@ public final class SimNodes implements AutoCloseable {
         world = new SimWorld(Long.getLong("muster.sim.seed", builder.seed), options, (node, group) -> {
             throw new IllegalStateException("in this simulation, nodes are started only by SimNodes");
         });
+        builder.prepare.accept(world);
         recovery = new SimRecovery(world);
         properties = Map.copyOf(builder.properties);
         groups = builder.groups;
@@ -76,6 +76,11 @@ public final class SimNodes implements AutoCloseable {
      */
     public static Builder builder(long seed) {
         return new Builder(seed);
+    }
+
+    /** {@return the machines, scheduler and trace of this simulation, whose API is unstable} */
+    public SimWorld world() {
+        return world;
     }
 
     private SimNode machine(String id) {
@@ -316,29 +321,7 @@ public final class SimNodes implements AutoCloseable {
      * @throws SimFailure if the replicas differ
      */
     public void converge() {
-        for (int i = 0; i < world.groups().size(); i++) {
-            int group = i;
-            String name = world.groups().get(group).name();
-            runUntil(
-                    "equal logs of group " + name + " on all running nodes; heal the network first",
-                    TIMEOUT,
-                    () -> SimQueries.converged(holders(name), group));
-            List<ClusterStatus> all = holders(name).stream()
-                    .map(holder -> node(holder.name()).status(name))
-                    .toList();
-            if (all.stream().map(ClusterStatus::digest).distinct().count() > 1) {
-                throw failure(new IllegalStateException("the replicas of group " + name + " differ: " + all));
-            }
-        }
-    }
-
-    private List<SimNode> holders(String group) {
-        return ids().stream()
-                .filter(id -> isRunning(id)
-                        && node(id).groups().contains(group)
-                        && node(id).group(group).isLocal())
-                .map(this::machine)
-                .toList();
+        new Convergence(this).await(TIMEOUT);
     }
 
     /** {@return the virtual time since the start of the cluster} */
@@ -363,7 +346,7 @@ public final class SimNodes implements AutoCloseable {
         }
     }
 
-    private SimFailure failure(RuntimeException cause) {
+    SimFailure failure(RuntimeException cause) {
         return new SimFailure(
                 cause.getMessage() + "\nseed " + world.seed() + " after " + now().toMillis()
                         + " ms of virtual time; repeat it with\n" + TestCommand.ofCaller() + " -Dmuster.sim.seed="
@@ -378,6 +361,7 @@ public final class SimNodes implements AutoCloseable {
     @Override
     public void close() {
         world.nodes().forEach(node -> node.crash(SimDisk.Loss.NONE));
+        world.blockingWrites().endThreads();
     }
 
     /** A builder for a simulated cluster. */
@@ -390,6 +374,7 @@ public final class SimNodes implements AutoCloseable {
         private Function<String, Map<String, CommandHandler>> groups = id -> Map.of();
         private Consumer<MusterNode> onStart = node -> {};
         private Consumer<MusterNode> beforeStop = node -> {};
+        private Consumer<SimWorld> prepare = world -> {};
 
         private Builder(long seed) {
             this.seed = seed;
@@ -479,6 +464,17 @@ public final class SimNodes implements AutoCloseable {
          */
         public Builder beforeStop(Consumer<MusterNode> hook) {
             beforeStop = hook;
+            return this;
+        }
+
+        /**
+         * Sets a hook that runs before any node starts, such as {@link SimWorld#compareReplicas}.
+         *
+         * @param hook receives the {@linkplain SimNodes#world world}
+         * @return this builder
+         */
+        public Builder prepare(Consumer<SimWorld> hook) {
+            prepare = hook;
             return this;
         }
 

@@ -386,6 +386,6 @@ final class SimRun implements NodeEnvironment, StepObserver {
      */
     @Override
     public boolean comparesReplicas() {
-        return Boolean.getBoolean("muster.sim.divergence");
+        return node.world().comparesReplicas();
     }
 }

@@ -33,6 +33,7 @@ final class SimTask extends Thread {
     private boolean killed;
     private boolean ended;
     private boolean abandoned;
+    private boolean inWrite;
     private int crashes;
     private @Nullable SimCrash crash;
 
@@ -91,6 +92,16 @@ final class SimTask extends Thread {
         checkAlive();
     }
 
+    /** Waits inside a write of the application. Must be called on this thread. */
+    void sleepInWrite(long nanos) throws InterruptedException {
+        inWrite = true;
+        try {
+            incarnation.sleep(nanos);
+        } finally {
+            inWrite = false;
+        }
+    }
+
     /**
      * Throws {@code SimCrash} if the simulated process that owns this thread has ended. Must be called on this thread.
      */
@@ -134,7 +145,8 @@ final class SimTask extends Thread {
         });
     }
 
-    private void takeTurn() {
+    /** Runs this task until it waits or ends, unless its node is paused. Must be called in an event of its node. */
+    void takeTurn() {
         long paused = node.slowness().pausedUntil() - node.scheduler().now();
         held = paused > 0;
         if (held) {
@@ -151,10 +163,19 @@ final class SimTask extends Thread {
     /**
      * Terminates this task by throwing {@link SimCrash} from the method in which the task is waiting. If the task
      * itself caused the crash, it is still running. The error is then thrown when the task next calls into the
-     * simulator.
+     * simulator. A task that waits inside a write ends only with the simulation.
      */
     void kill() {
         killed = true;
+        if (inWrite) {
+            node.world().blockingWrites().addOrphan(this);
+        } else {
+            unwind();
+        }
+    }
+
+    /** Lets a killed task run to its end. */
+    void unwind() {
         if (!hasTurn && !ended && !abandoned) {
             giveTurn();
         }

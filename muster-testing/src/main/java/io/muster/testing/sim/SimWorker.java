@@ -6,6 +6,7 @@ import io.muster.duty.Worker;
 import io.muster.raft.InvariantViolation;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a production duty as events in virtual time instead of on a thread. The next iteration runs when the duty's
@@ -35,6 +36,10 @@ final class SimWorker implements Worker {
     private int timers;
     private long sleepNanos;
     private long lastTurn;
+    // The thread of an applier whose writes may block, and whether it has an iteration to begin or to finish.
+    private @Nullable SimTask thread;
+    private boolean threadBusy;
+    private boolean missedTurn;
 
     SimWorker(SimRun run, Duty duty, WakeSignal signal, Consumer<Throwable> onFailure) {
         this.run = run;
@@ -132,8 +137,47 @@ final class SimWorker implements Worker {
             schedule(held);
             return;
         }
-        Thread thread = Thread.currentThread();
-        ClassLoader outer = thread.getContextClassLoader();
+        if (turning == Failpoint.TURN_OF_APPLIER
+                && run.node().world().blockingWrites().areAllowed()) {
+            turnOnOwnThread();
+        } else {
+            turnHere();
+        }
+    }
+
+    private void turnOnOwnThread() {
+        if (threadBusy) {
+            missedTurn = true;
+            return;
+        }
+        if (thread == null) {
+            thread = (SimTask) run.start(duty.name(), this::serve, failure -> run.node()
+                    .scheduler()
+                    .fail(new IllegalStateException(duty.name() + " failed with " + failure, failure)));
+        }
+        threadBusy = true;
+        thread.takeTurn();
+    }
+
+    private void serve() {
+        SimTask self = (SimTask) Thread.currentThread();
+        while (true) {
+            if (threadBusy) {
+                turnHere();
+                threadBusy = false;
+            }
+            if (missedTurn) {
+                missedTurn = false;
+                again();
+            }
+            self.park();
+            Thread.interrupted();
+        }
+    }
+
+    private void turnHere() {
+        Thread current = Thread.currentThread();
+        ClassLoader outer = current.getContextClassLoader();
         try {
             inTurn = true;
             turns();
@@ -158,8 +202,8 @@ final class SimWorker implements Worker {
         } finally {
             inTurn = false;
             // The applier sets its class loader on the thread, which all workers share here.
-            if (thread.getContextClassLoader() != outer) {
-                thread.setContextClassLoader(outer);
+            if (current.getContextClassLoader() != outer) {
+                current.setContextClassLoader(outer);
             }
         }
     }
@@ -212,11 +256,18 @@ final class SimWorker implements Worker {
 
     @Override
     public boolean join(long nanos) {
+        SimTask caller = SimTask.current();
+        if (!started || (inTurn && (thread == null || thread == caller))) {
+            return true;
+        }
+        if (caller != null) {
+            var unused = closed.thenRun(caller::wake);
+        }
         long deadline = run.nanoTime() + nanos;
-        while (started && !ended && !inTurn && deadline - run.nanoTime() > 0) {
+        while (!ended && deadline - run.nanoTime() > 0) {
             run.park(this, deadline - run.nanoTime());
         }
-        return ended || !started || inTurn;
+        return ended;
     }
 
     @Override
@@ -231,6 +282,9 @@ final class SimWorker implements Worker {
 
     @Override
     public long busyNanos(long nowNanos) {
+        if (threadBusy) {
+            return Math.min(Math.max(0, nowNanos - lastTurn), duty.stalledNanos(nowNanos));
+        }
         boolean held = wokenAt != NEVER
                 && run.heldUntil(turning) > run.node().scheduler().now();
         return held ? Math.max(0, nowNanos - lastTurn) : 0;

@@ -33,9 +33,12 @@ public final class SimWorld {
     private final List<SimGroup> groups = new ArrayList<>();
     private final List<SimNode> nodes = new ArrayList<>();
     private final long[] keys;
-    private final List<MusterConfig> configs = new ArrayList<>();
+    // Parsed at the first start, because a node that a test configures itself needs none.
+    private final Map<Integer, MusterConfig> configs = new TreeMap<>();
     private final Map<Integer, SimGroup> created = new TreeMap<>();
     private Map<String, Supplier<CommandHandler>> kinds = Map.of();
+    private final BlockingWrites blockingWrites = new BlockingWrites();
+    private boolean comparesReplicas = Boolean.getBoolean("muster.sim.divergence");
     private boolean calm;
 
     /** Creates the nodes without starting them. {@code states} creates their state machines at each start. */
@@ -55,7 +58,6 @@ public final class SimWorld {
             SimNode node = new SimNode(this, i, states);
             nodes.add(node);
             keys[i] = node.key();
-            configs.add(SimConfig.of(options, node.name(), false));
             network.join(new SimPort(node));
             trace.name(node.key(), node.name());
         }
@@ -122,6 +124,20 @@ public final class SimWorld {
     /** Returns the network. */
     public SimNetwork network() {
         return network;
+    }
+
+    /** Returns the control for writes that take virtual time or never return. */
+    public BlockingWrites blockingWrites() {
+        return blockingWrites;
+    }
+
+    /** Turns on the divergence detector of each node that starts from now on. */
+    public void compareReplicas() {
+        comparesReplicas = true;
+    }
+
+    boolean comparesReplicas() {
+        return comparesReplicas;
     }
 
     /** Returns the record of damaged and wiped disks. */
@@ -234,11 +250,11 @@ public final class SimWorld {
 
     /** Configures a node to join the cluster instead of bootstrapping it. */
     void joins(SimNode node) {
-        configs.set(node.index(), SimConfig.of(options, node.name(), true));
+        configs.put(node.index(), SimConfig.of(options, node.name(), true));
     }
 
     MusterConfig config(SimNode node) {
-        return configs.get(node.index());
+        return configs.computeIfAbsent(node.index(), index -> SimConfig.of(options, node.name(), false));
     }
 
     /** Adds the named Raft groups to the simulation and to all of its nodes. Groups that already exist are skipped. */
