@@ -172,16 +172,20 @@
       <allow pkg="io.muster.node.(env|peer|call|snapshots)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="standing">
+      <allow pkg="io.muster.node.(standing)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="divergence">
-      <allow pkg="io.muster.node.(env|peer|storage|divergence)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|storage|standing|divergence)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="state">
-      <allow pkg="io.muster.node.(env|call|snapshots|divergence|state)" regex="true"/>
+      <allow pkg="io.muster.node.(env|call|snapshots|divergence|state|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="membership">
-      <allow pkg="io.muster.node.(env|peer|call|membership)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|membership|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="write">
@@ -189,23 +193,35 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="loop">
-      <allow pkg="io.muster.node.(env|peer|call|request|storage|snapshots|divergence|state|membership|write|loop)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|request|storage|snapshots|divergence|state|membership|write|loop|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="client">
-      <allow pkg="io.muster.node.(env|peer|call|divergence|state|loop|client)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|divergence|state|loop|client|standing)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="groups">
-      <allow pkg="io.muster.node.(env|peer|call|storage|divergence|state|membership|loop|client|groups)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|storage|divergence|standing|state|membership|loop|client|groups)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="resync">
+      <allow pkg="io.muster.node.(env|peer|call|snapshots|divergence|standing|groups|resync)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="remote">
+      <allow pkg="io.muster.node.(env|call|standing|state|loop|client|groups|remote)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
+    <subpackage name="turns">
+      <allow pkg="io.muster.node.(env|peer|standing|state|client|groups|remote|turns)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="release">
-      <allow pkg="io.muster.node.(env|peer|call|storage|snapshots|state|membership|loop|client|groups|release)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|storage|divergence|standing|state|loop|client|groups|resync|remote|release)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="voiding">
-      <allow pkg="io.muster.node.(env|peer|call|snapshots|state|membership|loop|groups|voiding)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|divergence|standing|state|loop|groups|resync|voiding)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="components">

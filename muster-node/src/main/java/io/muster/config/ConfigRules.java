@@ -5,6 +5,7 @@ import io.muster.Preset;
 import io.muster.spi.ConfigKey;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -42,12 +43,8 @@ final class ConfigRules {
                     storage.segmentSize() + " bytes is too small for muster.limits.command-size of "
                             + limits.commandSize() + ": use at least four times the command size plus 4 KiB");
         }
-        if (config.calls().writeTimeout().compareTo(config.sessions().timeout()) >= 0) {
-            values.error(
-                    1509,
-                    RuntimeKeys.SESSION_TIMEOUT,
-                    "must be longer than muster.write.timeout, or a retry may outlive its session");
-        }
+        checkTimeouts(config);
+
         if (config.preset() == Preset.PRODUCTION && storage.fsync() != MusterConfig.Fsync.GROUP) {
             values.error(
                     1507,
@@ -87,6 +84,22 @@ final class ConfigRules {
      * Reports a data directory, peer list or discovery key that is set to an empty value. The cause is often a variable
      * that a deployment script failed to fill.
      */
+    private void checkTimeouts(MusterConfig config) {
+        if (config.calls().writeTimeout().compareTo(config.sessions().timeout()) >= 0) {
+            values.error(
+                    1509,
+                    RuntimeKeys.SESSION_TIMEOUT,
+                    "must be longer than muster.write.timeout, or a retry may outlive its session");
+        }
+        Duration apply = config.get(RuntimeKeys.APPLY_TIMEOUT).orElse(Duration.ZERO);
+        if (apply.compareTo(config.health().stuckAfter()) > 0) {
+            values.error(
+                    1509,
+                    RuntimeKeys.APPLY_TIMEOUT,
+                    "must not exceed muster.health.stuck-after, or the node is restarted first: raise that too");
+        }
+    }
+
     private void checkEmpty(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
         if (directory != null && values.empty(StorageKeys.DATA_DIR)) {

@@ -119,6 +119,10 @@ public final class RuntimeKeys {
             .byDefault("30s")
             .describe("Liveness fails when the event loop, log or applier makes no progress for this long.");
 
+    public static final ConfigKey<Optional<Duration>> APPLY_TIMEOUT = KEYS.duration("muster.apply.timeout")
+            .optional("`muster.health.stuck-after`")
+            .describe("A write that has returned on no replica within this time is voided.");
+
     public static final ConfigKey<Duration> SHUTDOWN_TIMEOUT = KEYS.duration("muster.shutdown.timeout")
             .component(MusterConfig::shutdownTimeout)
             .byDefault("10s")

@@ -1,6 +1,7 @@
 package io.muster.log;
 
 import java.nio.ByteBuffer;
+
 /** Replaces a file of the data directory, so that a power loss leaves either its old or its new content. */
 public final class AtomicFiles {
 

@@ -142,7 +142,7 @@ public final class IdentityFile {
 
     private static IdentityFile create(
             LogDevice device, LogOwner owner, int blockBytes, RandomGenerator random, InstantSource clock) {
-        
+
         long incarnation = random.nextLong() | 1;
         LogIdentity fresh =
                 new LogIdentity(owner, incarnation, random.nextLong(), clock.millis(), blockBytes, true, 0, null);
@@ -150,7 +150,7 @@ public final class IdentityFile {
             // both slots from the start, so that there is never only one copy
             file.write(SLOT, encode(fresh, 1));
             file.write(0, encode(fresh, 2));
-            });
+        });
         return new IdentityFile(device, fresh, 2);
     }
 

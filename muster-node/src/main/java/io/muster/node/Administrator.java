@@ -31,7 +31,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
     private final MembershipRequests members;
     private final RemoteSnapshots snapshots;
     private final OperationalEvents events;
-    private final StateAdoption adoption;
+
     private final ReplicaAccess replicas;
 
     Administrator(
@@ -39,9 +39,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
             Mailbox<Request> loop,
             ShardMover mover,
             MembershipRequests members,
-            RemoteSnapshots snapshots,
-            StateAdoption adoption) {
-        this.adoption = adoption;
+            RemoteSnapshots snapshots) {
         this.replicas = new LocalReplicas(parts);
         this.mover = mover;
         this.members = members;
@@ -77,7 +75,7 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
     @Override
     public void adoptState(String group, String id, Duration timeout) {
         parts.requireMember();
-        adoption.adopt(group, id, timeout);
+        parts.adoption().adopt(group, id, timeout);
     }
 
     @Override

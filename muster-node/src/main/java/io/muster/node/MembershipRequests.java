@@ -208,7 +208,7 @@ final class MembershipRequests {
         long lastAt = deadline - Math.min(RETRY_MARGIN_NANOS, (deadline - askAt) / 4);
         long known = known(localGroup, adminRequest, deadline, begun);
         while (true) {
-            boolean so = isFulfilled(localGroup.driver().snapshot().status(), known, fulfilled);
+            boolean so = isFulfilled(localGroup, known, fulfilled);
             if (so && (heard || hasRemovedSelf(localGroup, adminRequest))) {
                 return;
             }
@@ -251,8 +251,8 @@ final class MembershipRequests {
     }
 
     /**
-     * Waits until this node has applied all committed entries of a group, and returns the applied index. Without the
-     * wait, a stale local configuration could make the request look fulfilled.
+     * Returns an index that covers all entries of a group that were committed before the call. Without it,
+     * a stale local configuration could make the request look fulfilled.
      *
      * <p>The leader does not answer a node that has been removed from the group, so a removed node cannot catch up. On
      * a removed node, this method returns normally only if {@code adminRequest} asks for the removal of this node.
@@ -264,7 +264,11 @@ final class MembershipRequests {
         while (true) {
             long left = Math.max(0, deadline - parts.environment().nanoTime());
             try {
-                localGroup.handle().catchUp(Duration.ofNanos(Math.min(left, timeoutNanos)));
+                Duration timeout = Duration.ofNanos(Math.min(left, timeoutNanos));
+                if (runsApplication(localGroup)) {
+                    return localGroup.handle().reads().commitIndex(timeout);
+                }
+                localGroup.handle().catchUp(timeout);
                 return localGroup.state().applied();
             } catch (CallInterruptedException e) {
                 throw begun ? unfinished(localGroup, null) : e;
@@ -300,8 +304,14 @@ final class MembershipRequests {
         return adminRequest.changes().contains(own) && hasLeft(localGroup);
     }
 
-    private static boolean isFulfilled(Status seen, long known, Predicate<Status> fulfilled) {
-        return seen.applied() >= known && fulfilled.test(seen);
+    /** Returns whether a group's applier may stop for long. A change of members must not wait for it. */
+    private static boolean runsApplication(LocalGroup localGroup) {
+        return !localGroup.handle().name().startsWith("muster-");
+    }
+
+    private static boolean isFulfilled(LocalGroup localGroup, long known, Predicate<Status> fulfilled) {
+        Status seen = localGroup.status();
+        return (runsApplication(localGroup) ? seen.commit() : seen.applied()) >= known && fulfilled.test(seen);
     }
 
     private static MembershipException unfinished(LocalGroup localGroup, @Nullable MusterException refusal) {

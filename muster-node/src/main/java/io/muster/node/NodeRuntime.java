@@ -81,13 +81,13 @@ final class NodeRuntime implements RunningNode {
         this.parts = parts;
         this.metrics = metrics;
         this.loop = nodeLoop.requests();
-        StateAdoption adoption = new StateAdoption(parts, nodeLoop, requests, host).serve();
+
         WritePauses pauses = new WritePauses(parts, loop);
         new SnapshotLender(parts, loop, host, pauses).serve(requests);
         RemoteSnapshots snapshots = new RemoteSnapshots(parts, requests, pauses);
         ShardMover mover = new ShardMover(parts, loop, directory);
         MembershipRequests members = new MembershipRequests(parts, loop, mover);
-        this.administration = new Administrator(parts, loop, mover, members, snapshots, adoption);
+        this.administration = new Administrator(parts, loop, mover, members, snapshots);
         this.temporaryMembers = new TemporaryMembers(parts, requests, host, members::removeTemporary);
         temporaryMembers.start();
         this.health = parts.health();

@@ -287,7 +287,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
 
     /**
      * Checks one group's quorum and readiness, and publishes an event if either has changed. Also evaluates the
-     * conditions that callers wait for, and gives up leadership if the log is full or the state has diverged.
+     * conditions that callers wait for, and acts on a full log and on the replica's standing.
      */
     private void checkGroup(String name, LocalGroup localGroup, long now) {
         // Checking all groups takes several ticks, so this one may have been deleted.
@@ -299,8 +299,10 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (gate != null) {
             gate.observe(now);
         }
+        parts.repairs().check(localGroup);
+        localGroup.driver().checkStanding();
         PublishedStatus seen = localGroup.driver().snapshot();
-        if (health.logSpace() == LogSpace.NONE || localGroup.state().isDiverged()) {
+        if (health.logSpace() == LogSpace.NONE) {
             localGroup.driver().coordinator().placement().stepAside(seen.status());
         }
         localGroup.driver().quorum(parts.view().quorum(seen, now));

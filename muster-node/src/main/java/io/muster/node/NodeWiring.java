@@ -24,6 +24,7 @@ import io.muster.node.groups.GroupFactory;
 import io.muster.node.groups.GroupReconciler;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
+import io.muster.node.groups.NodeAccess;
 import io.muster.node.groups.ShardDirectory;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.AddressBook;
@@ -35,6 +36,8 @@ import io.muster.node.peer.PeerAdmission;
 import io.muster.node.release.Releases;
 import io.muster.node.request.NodeRequests;
 import io.muster.node.request.RequestRouter;
+import io.muster.node.resync.Repairs;
+import io.muster.node.resync.StateAdoption;
 import io.muster.node.snapshots.SnapshotEvents;
 import io.muster.node.snapshots.SnapshotWorker;
 import io.muster.node.state.Applier;
@@ -139,23 +142,11 @@ final class NodeWiring {
         NodeThreads threads = threads(supervisor, loop, storage, context, ids);
         StatusView view = new StatusView(context, clock, health, threads);
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
-        FailedWrites failedWrites = failedWrites(context, loop, storage, supervisor);
-        GroupFactory factory = new GroupFactory(
-                ids.size(),
-                clock,
-                admission,
-                shared.events,
-                environment,
-                random,
-                health,
-                context,
-                loop,
-                view,
-                builds,
-                new KeptSnapshots(storage.files(), config.node(), environment.clock()),
-                failedWrites);
-        Map<String, LocalGroup> localGroups = staticGroups(factory, storage, ids);
-        GroupTable table = new GroupTable(localGroups, application.catalog, application.kinds.keySet());
+        NodeAccess access = access(context, loop, storage, supervisor);
+        FailedWrites failedWrites = new FailedWrites(access, storage.files());
+        GroupFactory factory = factory(ids.size(), access, view, builds, storage, failedWrites);
+        GroupTable table =
+                new GroupTable(staticGroups(factory, storage, ids), application.catalog, application.kinds.keySet());
         failedWrites.serve(table);
         NodeComponents parts = new NodeComponents(
                 config,
@@ -171,9 +162,11 @@ final class NodeWiring {
                 storage.snapshots(),
                 metadata,
                 storage.release(),
-                new Releases(localGroups, context, loop, storage, shared.requests, shared.host, health),
+                releases(table.staticGroups(), access, storage),
                 builds,
                 failedWrites,
+                new Repairs(access),
+                new StateAdoption(access, table),
                 environment);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
@@ -205,20 +198,46 @@ final class NodeWiring {
         return localGroups;
     }
 
-    private FailedWrites failedWrites(
-            NodeContext context, NodeLoop loop, NodeStorage storage, NodeSupervisor supervisor) {
-        return new FailedWrites(
-                new FailedWrites.Node(
-                        context,
-                        loop,
-                        shared.requests,
-                        shared.host,
-                        storage.snapshots(),
-                        shared.events,
-                        health,
-                        environment.clock(),
-                        failure -> supervisor.fail(NodeHealth.Part.APPLIER, failure)),
-                storage.files());
+    private NodeAccess access(NodeContext context, NodeLoop loop, NodeStorage storage, NodeSupervisor supervisor) {
+        return new NodeAccess(
+                context,
+                loop,
+                shared.requests,
+                shared.host,
+                storage.snapshots(),
+                shared.events,
+                health,
+                environment,
+                failure -> supervisor.fail(NodeHealth.Part.APPLIER, failure));
+    }
+
+    private static Releases releases(Map<String, LocalGroup> groups, NodeAccess access, NodeStorage storage) {
+        Releases releases = new Releases(groups, access, storage);
+        ReadRouting.connect(groups, access, releases);
+        return releases;
+    }
+
+    private GroupFactory factory(
+            int declared,
+            NodeAccess access,
+            StatusView view,
+            BuildsFile builds,
+            NodeStorage storage,
+            FailedWrites recovery) {
+        return new GroupFactory(
+                declared,
+                clock,
+                admission,
+                shared.events,
+                environment,
+                random,
+                health,
+                access.ports(),
+                access.loop(),
+                view,
+                builds,
+                new KeptSnapshots(storage.files(), config.node(), environment.clock()),
+                recovery);
     }
 
     private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {

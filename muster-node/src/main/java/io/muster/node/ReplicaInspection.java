@@ -11,7 +11,6 @@ import io.muster.node.call.LockedSection;
 import io.muster.node.call.Request;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
-import io.muster.node.state.ReleasedState;
 import io.muster.raft.Entry;
 import io.muster.raft.Membership;
 import io.muster.raft.TermRuns;
@@ -177,7 +176,7 @@ final class ReplicaInspection {
         if (group.state().none()) {
             throw unshown(group, "this node is a witness. Call another member");
         }
-        if (ReleasedState.isStandby(group.state())) {
+        if (group.state().standing().isStandby()) {
             throw unshown(group, "this node is on standby. Call one that runs the active release");
         }
     }

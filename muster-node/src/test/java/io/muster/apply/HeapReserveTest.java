@@ -12,6 +12,7 @@ import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,8 @@ class HeapReserveTest {
                     STATE.set(0, new Object[] {STATE.getFirst()});
                 }
             };
-            new ApplyGate(EntryId.ZERO, handler, () -> 0).open("g", 1, (group, id, gate) -> () -> {});
+            new ApplyGate(EntryId.ZERO, handler, () -> 0, Duration.ofSeconds(30))
+                    .open("g", 1, (group, id, gate) -> () -> {});
             CommandId id = new CommandId(1, 1);
             CommandRunner runner = new CommandRunner(handler);
             try {

@@ -57,7 +57,7 @@ final class LocalSnapshot implements GroupSnapshot {
         if (reason != null) {
             throw refused(name(), reason + ". Make the state savable, or copy the data directory of a stopped node");
         }
-        if (group.state().isDiverged()) {
+        if (group.state().standing().differs()) {
             throw refused(name(), "this replica differs from the others. Call another member");
         }
     }

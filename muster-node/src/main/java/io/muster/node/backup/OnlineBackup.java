@@ -12,7 +12,6 @@ import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
-import io.muster.node.state.ReleasedState;
 import io.muster.node.storage.GroupIds;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -60,7 +59,7 @@ public final class OnlineBackup {
         if (!group.handle().isLocal()) {
             throw LocalSnapshot.refused(name, "it is placed on other nodes. Call one of them");
         }
-        if (ReleasedState.isStandby(group.state())) {
+        if (group.state().standing().isStandby()) {
             parts.releases().commands(name, call.remaining()).fetchSnapshot();
             return;
         }
@@ -152,7 +151,7 @@ public final class OnlineBackup {
     }
 
     private GroupSnapshot snapshotOf(LocalGroup group, long attempt) {
-        if (ReleasedState.isStandby(group.state())) {
+        if (group.state().standing().isStandby()) {
             String replica = parts.releases()
                     .commands(group.handle().name(), call.remaining())
                     .replica();

@@ -53,12 +53,13 @@ public final class RepeatedWrites {
      * Records that a write is being voided. Does nothing if it was recorded before.
      *
      * @param delayMillis how long ago the write was appended
+     * @param endless whether the write did not return, which costs too much to try again
      */
-    public synchronized void record(Entry entry, String reason, long delayMillis) {
+    public synchronized void record(Entry entry, String reason, long delayMillis, boolean endless) {
         if (entry.index() > recorded && entry.kind() == EntryKind.COMMAND) {
             recorded = entry.index();
             List<byte[]> commands = Envelope.commands(entry.payload().toArray());
-            count(hash(commands), 2, 0, reason);
+            count(hash(commands), endless ? 1 : 2, 0, reason);
             if (commands.size() == 1) {
                 int tolerated = delayMillis >= DELAY_MILLIS ? FAILURES_OF_SIMILAR : Integer.MAX_VALUE;
                 count(handler.describe(commands.getFirst()), tolerated, commands.getFirst().length, reason);

@@ -319,6 +319,15 @@ public final class GroupReads {
         await(ask(ReadCall.Need.QUORUM, NO_SESSION, deadline, new CallFuture<>(environment), true), deadline);
     }
 
+    /** Returns the commit index that a quorum confirms. It does not wait for this node's state. */
+    public long commitIndex(Duration timeout) {
+        LockedSection.forbid("an administration call");
+        long deadline = environment.nanoTime() + timeout.toNanos();
+        ReadCall call = new ReadCall(group, ReadCall.Need.COMMIT_INDEX, 0, new CallFuture<>(environment), deadline);
+        await(ask(call, true), deadline);
+        return call.commitIndex;
+    }
+
     private void await(CallFuture<Boolean> mayRun, long deadline) {
         try {
             mayRun.get(deadline - environment.nanoTime() + GRACE.toNanos(), TimeUnit.NANOSECONDS);
@@ -341,13 +350,16 @@ public final class GroupReads {
      */
     private CallFuture<Boolean> ask(
             ReadCall.Need need, long index, long deadline, CallFuture<Boolean> mayRun, boolean waits) {
-        MusterException shut = waits ? admission.enter(0, null, deadline) : admission.enter(0, null);
+        return ask(new ReadCall(group, need, index, mayRun, deadline), waits);
+    }
+
+    private CallFuture<Boolean> ask(ReadCall call, boolean waits) {
+        MusterException shut = waits ? admission.enter(0, null, call.deadline) : admission.enter(0, null);
         if (shut != null) {
             throw shut;
         }
-        ReadCall call = new ReadCall(group, need, index, mayRun, deadline);
         if (requests.offerWithoutWaking(call)) {
-            if (need != ReadCall.Need.QUORUM || !readLeases.isRoundOpen()) {
+            if (call.need != ReadCall.Need.QUORUM || !readLeases.isRoundOpen()) {
                 requests.wakeIfWaiting();
             }
             MusterException gone = lifetime.gone(null);

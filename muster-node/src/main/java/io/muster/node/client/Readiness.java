@@ -17,9 +17,11 @@ import io.muster.raft.Membership;
 import io.muster.raft.quorum.Electorate;
 import io.muster.raft.quorum.VoterSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether this node is ready to serve a group, by the standard that {@code muster.health} configures. */
@@ -79,7 +81,8 @@ public final class Readiness {
     Reason check(PublishedStatus seen, GroupStateMachine state, boolean quorum, long lagMillis, long now) {
         Reason reason = ofNode();
         if (context.config().client()) {
-            return reason == null ? ofClient(seen, quorum) : reason;
+            reason = reason == null ? ofClient(seen, quorum) : reason;
+            return reason == null ? ofReplicas(seen, state, now) : reason;
         }
         if (seen.remote() != null) {
             Reason restoring = ofRemote(seen.remote(), state, now);
@@ -87,7 +90,7 @@ public final class Readiness {
         }
         refilling.remove(state);
         String divergence = state.divergence();
-        if (reason == null && divergence != null && state.isDiverged()) {
+        if (reason == null && divergence != null && state.standing().differs()) {
             reason = Reason.of(divergence);
         }
         if (reason == null) {
@@ -115,6 +118,10 @@ public final class Readiness {
         String release = state instanceof ReleasedState released ? released.unready(quorum) : null;
         if (release != null) {
             return Reason.of(release);
+        }
+        reason = state.standing().isStandby() || state.none() ? ofReplicas(seen, state, now) : null;
+        if (reason != null) {
+            return reason;
         }
         boolean behind = !seen.lag().caughtUp() || lagMillis > config.maxLag().toMillis();
         if (config.readiness() != MusterConfig.Readiness.CAUGHT_UP || !behind) {
@@ -183,6 +190,25 @@ public final class Readiness {
         }
         boolean reached = quorum && !electorate.blockedBy(voter -> !context.alive(voter));
         return reached || config.readiness() == MusterConfig.Readiness.MEMBER ? null : noQuorum(electorate);
+    }
+
+    /** Checks that a node without a state reaches a replica that would serve its calls. */
+    private @Nullable Reason ofReplicas(PublishedStatus seen, GroupStateMachine state, long now) {
+        List<Membership.Member> reached = seen.members().members().stream()
+                .filter(each -> each.key() != context.self() && context.alive(each.key()))
+                .filter(each -> !context.peerAdmission().peerRegistry().witness(each.key(), MemberInfo.of(each)))
+                .toList();
+        if (config.readiness() == MusterConfig.Readiness.MEMBER
+                || !reached.stream().allMatch(each -> state.peers().isOut(each.key(), now))) {
+            return null;
+        }
+        return new Reason(
+                NOT_READY,
+                reached.stream()
+                        .map(each -> "; " + MemberInfo.of(each).id() + " "
+                                + state.peers().of(each.key(), now).kind().text())
+                        .collect(Collectors.joining(
+                                "", "no replica serves this group", ". The status of a member says why")));
     }
 
     private @Nullable Reason ofNode() {

@@ -17,6 +17,8 @@ import io.muster.node.peer.KnownMembers;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.release.Releases;
+import io.muster.node.resync.Repairs;
+import io.muster.node.resync.StateAdoption;
 import io.muster.node.voiding.FailedWrites;
 import io.muster.raft.Status;
 import io.muster.snapshot.SnapshotStore;
@@ -50,6 +52,8 @@ public record NodeComponents(
         Releases releases,
         BuildsFile builds,
         FailedWrites failedWrites,
+        Repairs repairs,
+        StateAdoption adoption,
 
         NodeEnvironment environment) {
     /** Returns all running groups by name. */

@@ -37,6 +37,8 @@ public final class BuildHistory {
 
     private volatile boolean unsettled;
     private volatile boolean released;
+    private volatile long disputedAt;
+    private volatile long startSnapshot;
 
     BuildHistory(Runnable save) {
         this.save = save;
@@ -58,6 +60,7 @@ public final class BuildHistory {
      * @param lastIndex the end of the stored log
      */
     public synchronized BuildHistory start(long fingerprint, long snapshotIndex, long lastIndex) {
+        startSnapshot = snapshotIndex;
         appliedBefore = stop == null ? lastIndex : stop.last;
         // The first entry holds only the initial members. With an active release, other code applies nothing.
         if (fingerprint != build && lastIndex > 1 && !released) {
@@ -97,6 +100,23 @@ public final class BuildHistory {
         }
     }
 
+    /** Returns the index from which the state is in {@link Dispute}, or 0. */
+    long disputedAt() {
+        return disputedAt;
+    }
+
+    void disputedAt(long index) {
+        if (disputedAt != index) {
+            disputedAt = index;
+            save.run();
+        }
+    }
+
+    /** Returns the index up to which a snapshot that this process restores may hold the disputed state. */
+    long disputedUpTo() {
+        return Math.max(disputedAt, startSnapshot);
+    }
+
     boolean isReleased() {
         return released;
     }
@@ -119,6 +139,10 @@ public final class BuildHistory {
         if (stop != null) {
             write(out, stop);
         }
+        if (disputedAt != 0) {
+            out.nil();
+            out.integer(disputedAt);
+        }
     }
 
     private static void write(Packer out, Run run) {
@@ -140,6 +164,8 @@ public final class BuildHistory {
             runs.add(run(in));
         }
         stop = in.bool() ? run(in) : null;
+        // The id of the next group is never nil.
+        disputedAt = in.remaining() > 0 && in.nil() ? in.integer() : 0;
         return this;
     }
 

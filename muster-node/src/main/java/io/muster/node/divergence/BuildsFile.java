@@ -1,9 +1,9 @@
 package io.muster.node.divergence;
 
-import io.muster.log.AtomicFiles;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
+import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 public final class BuildsFile {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String NAME = "builds";
-    
+
     private static final int BYTES_MAX = 64 << 20;
 
     private final LogDevice files;
@@ -81,7 +81,11 @@ public final class BuildsFile {
         });
         byte[] content = out.toByteArray();
         try {
-            AtomicFiles.replace(files, NAME, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)), ByteBuffer.wrap(content));
+            AtomicFiles.replace(
+                    files,
+                    NAME,
+                    ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)),
+                    ByteBuffer.wrap(content));
         } catch (UncheckedIOException e) {
             LOG.log(
                     Level.WARNING,

@@ -17,6 +17,7 @@ final class CheckpointExchange {
     private final DivergenceContext context;
     private final CheckpointHistory history;
     private final Rollout rollout;
+    private final Dispute dispute;
     private final long self;
     private final long release;
     private final long build;
@@ -24,8 +25,16 @@ final class CheckpointExchange {
     // The peers that differed when they were compared last.
     private final Set<Long> differingPeers = new TreeSet<>();
     private long differsAt;
+    private long outdatedUpTo;
 
-    CheckpointExchange(DivergenceContext context, CheckpointHistory history, Rollout rollout, long self, long release) {
+    CheckpointExchange(
+            DivergenceContext context,
+            CheckpointHistory history,
+            Rollout rollout,
+            Dispute dispute,
+            long self,
+            long release) {
+        this.dispute = dispute;
         this.context = context;
         this.history = history;
         this.rollout = rollout;
@@ -36,7 +45,7 @@ final class CheckpointExchange {
 
     void publish(CheckpointHistory.Own own, Membership members) {
         for (Membership.Member member : members.members()) {
-            if (differingPeers.contains(member.key()) && rollout.runsSameBuild(member.key())) {
+            if ((differingPeers.contains(member.key()) || dispute.isOpen()) && rollout.runsSameBuild(member.key())) {
                 // The peer may have been repaired or restarted. A trail makes it send the digest that proves this.
                 explain(own, member.key(), false);
             } else if (member.key() != self) {
@@ -58,7 +67,8 @@ final class CheckpointExchange {
             reports.remove(peer);
             return false;
         }
-        if (reports.size() >= Membership.MEMBERS_MAX && !reports.containsKey(peer)) {
+        if (report.checkpoint().index() <= outdatedUpTo
+                || (reports.size() >= Membership.MEMBERS_MAX && !reports.containsKey(peer))) {
             return false;
         }
         TreeMap<Long, Checkpoint> latest = reports.computeIfAbsent(peer, key -> new TreeMap<>());
@@ -89,6 +99,9 @@ final class CheckpointExchange {
 
         for (Map.Entry<Long, TreeMap<Long, Checkpoint>> each : reports.entrySet()) {
             Checkpoint theirs = each.getValue().get(mine.index());
+            if (theirs != null) {
+                dispute.onCompared(each.getKey(), mine, theirs);
+            }
             if (theirs != null
                     && mine.index() >= differsAt
                     && (mine.stateDiffers(theirs) || mine.stateAgrees(theirs))) {
@@ -127,8 +140,10 @@ final class CheckpointExchange {
         differingPeers.clear();
     }
 
-    void forgetReports() {
+    /** Forgets the reports so far, and ignores those up to an index that are still under way. */
+    void forgetReports(long upTo) {
         reports.clear();
+        outdatedUpTo = upTo;
     }
 
     void retain(Membership members) {

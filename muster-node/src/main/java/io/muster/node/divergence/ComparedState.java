@@ -1,12 +1,9 @@
 package io.muster.node.divergence;
 
-import io.muster.raft.Entry;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
 
 /** The state of one replica, as the divergence checks use it. */
 public interface ComparedState {
@@ -33,9 +30,8 @@ public interface ComparedState {
     /** Serializes the replica's state machine to {@code out}, in the same format as a snapshot. */
     void save(OutputStream out) throws IOException;
 
-    /**
-     * Replaces the local state with a peer's snapshot, and then applies the entries in {@code later}. Reads are blocked
-     * until both steps are done.
-     */
-    void reinstall(InputStream snapshot, List<Entry> later) throws IOException;
+    /** Returns whether the log shows a member on standby, so that it applies no commands. Thread-safe. */
+    default boolean isOnStandby(long member) {
+        return false;
+    }
 }

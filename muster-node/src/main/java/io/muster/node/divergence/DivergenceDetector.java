@@ -10,6 +10,7 @@ import io.muster.codec.PortableDigest;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.standing.ReplicaStanding.Verdict;
 import io.muster.raft.Entry;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
@@ -17,22 +18,25 @@ import io.muster.raft.quorum.VoterSet;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the differences that a {@link CheckpointExchange} finds, and repairs the replica if a majority of the voters
- * agrees against it.
+ * Reports the differences that a {@link CheckpointExchange} finds, and requests a {@link Repair} if a majority of
+ * the replicas agrees against this one.
  *
  * <p>Each replica judges for itself. After a rollout, a majority repairs nothing until all states have agreed; see
  * {@link BuildHistory}.
  */
 @ConfinedTo("apply")
 public final class DivergenceDetector {
+    /** See {@link #buildOfState}. */
+    public static final long ANY_BUILD = 2;
+
     static final String CODE = "MUSTER-0608";
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -44,19 +48,20 @@ public final class DivergenceDetector {
     private final StateDonor donor;
     private final long build;
     private final Rollout rollout;
+    private final Dispute dispute;
     private final CheckpointExchange exchange;
     private final ReplayCheck replay;
     private final CurrentMembers current;
+    private final List<CheckpointHistory.Own> unpublished = new ArrayList<>();
 
     private Payload encodedMembers = Payload.EMPTY;
     private Membership members = Membership.NONE;
-    private @Nullable StateRepair repair;
-    private @Nullable CompletableFuture<Boolean> adoption;
+
     private long lastTicked;
     private long term;
     private long logMillis;
     private volatile @Nullable Difference difference;
-    private volatile boolean quarantined;
+    private volatile @Nullable Repair repair;
 
     public DivergenceDetector(DivergenceContext context, ComparedState state) {
         this.context = context;
@@ -65,8 +70,9 @@ public final class DivergenceDetector {
         this.release = state.handler().release();
         this.history = new CheckpointHistory(context, state);
         this.build = context.builds().build();
-        this.rollout = new Rollout(context.builds(), self);
-        this.exchange = new CheckpointExchange(context, history, rollout, self, release);
+        this.rollout = new Rollout(context.builds(), state, self);
+        this.dispute = new Dispute(context.builds(), state, rollout, self);
+        this.exchange = new CheckpointExchange(context, history, rollout, dispute, self, release);
         this.replay = new ReplayCheck(context, history);
         this.current = new CurrentMembers(self);
         this.donor = new StateDonor(context, state, current);
@@ -75,7 +81,51 @@ public final class DivergenceDetector {
     /** Describes how this replica differs from its peers, or returns null if it does not. Thread-safe. */
     public @Nullable String difference() {
         Difference known = difference;
-        return known == null ? null : known.text();
+        Repair wanted = repair;
+        if (known == null && !isDisputed()) {
+            return null;
+        }
+        String text = known == null
+                ? CODE + " group " + context.group() + " has differed from another replica"
+                : known.text();
+        if (wanted != null && !wanted.isStalled()) {
+            return text + ". This node is taking the state of " + donorOf(wanted);
+        }
+        return isDisputed() ? text + ". " + remedy(context.group()) : text;
+    }
+
+    /** Returns what an operator must do about a dispute. */
+    public static String remedy(String group) {
+        return "No state is copied until it is known which is right. To choose one, run: muster adopt --group " + group
+                + " --from NODE";
+    }
+
+    private static String donorOf(Repair repair) {
+        return repair.isChosen() ? "the chosen replica" : "the majority";
+    }
+
+    /** Returns what the comparisons say of this replica's state. Thread-safe. */
+    public Verdict verdict() {
+        return repair != null ? Verdict.REJECTED : isDisputed() ? Verdict.DISPUTED : Verdict.SOUND;
+    }
+
+    private boolean isDisputed() {
+        return repair != null || (repairs() && dispute.isOpen());
+    }
+
+    /** Returns whether a majority decides which state is right. Thread-safe. */
+    public boolean isSettled() {
+        return repairs() && !rollout.isUnsettled();
+    }
+
+    /** Returns the repair that this replica waits for, or null. Thread-safe. */
+    public @Nullable Repair repair() {
+        return repair;
+    }
+
+    /** Returns the lowest index of a snapshot that cannot hold the disputed state. Thread-safe. */
+    public long undisputedFrom() {
+        return context.builds().disputedUpTo() + 1;
     }
 
     /** Returns the writes that different builds may have applied differently, if replicas differ. Thread-safe. */
@@ -89,7 +139,7 @@ public final class DivergenceDetector {
      * the leader. Thread-safe.
      */
     public boolean isQuarantined() {
-        return quarantined || (difference != null && repairs() && rollout.contradicts(context.leader()));
+        return repair != null || (difference != null && repairs() && rollout.contradicts(context.leader()));
     }
 
     /** Returns the check of commands that are replayed by changed code. */
@@ -114,25 +164,33 @@ public final class DivergenceDetector {
         return context.config().divergence() == MusterConfig.Divergence.REPAIR;
     }
 
-    /**
-     * Records the result of an entry that was just applied, for comparison with other replicas. During a repair, keeps
-     * the entry instead, to apply it again to the downloaded state.
-     */
+    /** Records the result of an entry that was just applied, for comparison with other replicas. */
     public void onApplied(Entry entry, Applied outcome, ReplicatedState applied) {
         term = entry.term();
         logMillis = applied.logMillis();
         recordRelease();
         replay.onApplied(entry.index(), applied.lastCommand(), applied.historyHash());
-        if (repair != null) {
-            repair.onApplied(entry);
-        } else if (state.isComparable()) {
+        if (repair == null && state.isComparable()) {
             long result = applied.resultHash();
             String method = applied.lastCommand();
             boolean compared = hasPeers();
             rollout.onApplied(method);
             long portable = build == 0 || result == 0 || !compared ? 0 : portableHash(entry, outcome.result());
-            publish(history.add(result, portable, method, logMillis, compared));
+            CheckpointHistory.Own own = history.add(result, portable, method, logMillis, compared);
+            if (own != null) {
+                unpublished.add(own);
+            }
         }
+    }
+
+    /**
+     * Sends the checkpoints of a batch that has taken effect. Those of a discarded batch would differ for no reason.
+     */
+    public void onBatchApplied() {
+        for (int i = 0; i < unpublished.size() && repair == null; i++) {
+            publish(unpublished.get(i));
+        }
+        unpublished.clear();
     }
 
     private static long portableHash(Entry entry, byte[] result) {
@@ -141,20 +199,33 @@ public final class DivergenceDetector {
                 : PortableDigest.ofResult(result);
     }
 
-    /**
-     * Discards all recorded hashes, known differences and any running repair, because a snapshot has replaced the
-     * state.
-     */
+    /** Discards all recorded hashes and known differences, because the state was loaded or rebuilt. */
     public void onRestored(long logMillis) {
         this.logMillis = logMillis;
         history.restart(logMillis);
         exchange.forgetDifferences();
         rollout.forgetStates();
         replay.onRestored();
-        repair = null;
-        endAdoption(false);
-        quarantined = false;
+        dispute.forget();
+        unpublished.clear();
         difference = null;
+    }
+
+    /** Ends the dispute and the repair if a snapshot or a base at an index has come from another replica. */
+    public void onReplaced(long index) {
+        Repair ended = repair;
+        if (index < undisputedFrom()) {
+            return;
+        }
+        context.builds().disputedAt(0);
+        repair = null;
+        if (ended != null) {
+            context.metrics().divergenceRepaired();
+            LOG.log(Level.INFO, "group " + context.group() + " has reinstalled the state of " + donorOf(ended));
+            if (ended.isChosen()) {
+                replay.dismiss();
+            }
+        }
     }
 
     /**
@@ -168,140 +239,80 @@ public final class DivergenceDetector {
         }
     }
 
-    /**
-     * Handles a peer's {@link PeerMessage}: a report of its state hashes, a request for this replica's state, or a
-     * chunk of its state. Returns true if the message completed the repair of this replica's diverged state.
-     */
-    public boolean onMessage(long peer, Payload payload) {
-        if (!state.isComparable()) {
-            return false;
+    /** Handles a peer's {@link PeerMessage}. */
+    public void onMessage(long peer, Payload payload) {
+        if (!state.isComparable() || repair != null) {
+            return;
         }
-        StateRepair running = repair;
         switch (PeerMessage.decode(payload)) {
             case PeerMessage.Report report -> onReport(peer, report);
             case PeerMessage.Ask ask -> {
-                if (running == null && ask.release() == release && members().member(peer) != null) {
+                if (!isDisputed() && ask.release() == release && members().member(peer) != null) {
                     donor.onAsk(peer, ask);
                 }
             }
-            case PeerMessage.Chunk chunk -> {
-                if (running != null) {
-                    running.onChunk(peer, chunk);
-                    return advance(running);
-                }
-            }
-            case null -> LOG.log(Level.DEBUG, "ignored an unknown divergence message");
+            case null, default -> LOG.log(Level.DEBUG, "ignored an unknown divergence message");
         }
-        return false;
     }
 
     /**
-     * Does the periodic work, about once a second. If this replica has diverged and is being repaired, continues the
-     * download of a healthy peer's state. Otherwise, if the group is idle, hashes the state and sends the hash to the
-     * peers. Returns true if this call has completed a repair.
+     * Does the periodic work, about once a second. If the group is idle, hashes the state and sends the hash to the
+     * peers.
      *
      * @param groups the number of groups whose entries are applied on the same thread
      */
-    public boolean tick(int groups) {
+    public void tick(int groups) {
         DiscardedValues discarded = discarded();
         if (discarded != null) {
             discarded.tick();
         }
-        if (!state.isComparable()) {
-            return false;
+        if (!state.isComparable() || repair != null) {
+            return;
         }
         recordRelease();
         if (rollout.update(members())) {
             history.hurry();
         }
-        history.pace(groups, difference != null || rollout.awaitsComparison());
+        history.pace(groups, difference != null || isDisputed() || rollout.awaitsComparison());
         donor.tick(context.now());
         history.inspectIfDue();
-        StateRepair running = repair;
-        if (running != null) {
-            running.tick();
-            if (!running.hasFailed()) {
-                return advance(running);
-            }
-            LOG.log(
-                    Level.ERROR,
-                    () -> CODE + " group " + context.group() + " could not fetch the state of another replica and stays"
-                            + " unready; if this repeats, restart this node with an empty data directory");
-            abandonRepair();
-        }
         if (lastTicked == state.lastIndex() && hasPeers()) {
-            // A repetition during a rollout or an adoption would report differences that are about to end.
-            publish(history.takeIdle(!rollout.isUnsettled()));
+            // A repetition during a rollout would report differences that are about to end.
+            publish(history.takeIdle(!rollout.isUnsettled() || isDisputed()));
         }
         lastTicked = state.lastIndex();
-        return false;
-    }
-
-    private void abandonRepair() {
-        if (repair != null) {
-            repair = null;
-            history.restart(logMillis);
-        }
-        endAdoption(false);
-    }
-
-    private void endAdoption(boolean installed) {
-        CompletableFuture<Boolean> ended = adoption;
-        adoption = null;
-        if (ended != null) {
-            ended.complete(installed);
-        }
     }
 
     /**
-     * Returns a number that is equal on replicas that can exchange their states, or 0 if this one has none to offer.
+     * Returns a number that is equal on replicas that can exchange their states. It is 0 if this one cannot be saved,
+     * and {@link #ANY_BUILD} if the group has an active release, because its replicas then run the same writes.
      */
     public long buildOfState() {
-        boolean usable = state.isComparable() && state.handler().unsavable() == null;
-        return usable ? ((31 * release + build) << 1) | 1 : 0;
+        if (state.handler().unsavable() != null) {
+            return 0;
+        }
+        return hasActiveRelease() ? ANY_BUILD : ((31 * release + build) << 1) | 1;
     }
 
-    /** Ends a running repair and starts no other until all states agree, because an operator is choosing the state. */
-    public void suspendRepair() {
-        abandonRepair();
-        rollout.unsettle();
+    /**
+     * Makes this replica apply nothing more until it has the state of another.
+     *
+     * @param chosen whether an operator has named the donor
+     */
+    public void repairFrom(List<Long> donors, boolean chosen) {
+        dispute.open();
+        // The peers warn until they see an equal digest, and an idle peer does not ask for one.
+        history.requestDigest();
+        repair = new Repair(donors, chosen);
     }
 
-    /** Fetches and installs a peer's state. The future completes with whether that has succeeded. */
-    public CompletableFuture<Boolean> adopt(long peer) {
-        suspendRepair();
-        CompletableFuture<Boolean> installed = new CompletableFuture<>();
-        adoption = installed;
-        repair = new StateRepair(context, state, List.of(peer));
-        repair.start();
-        return installed;
-    }
-
-    /** Withdraws all reports of differences, because every replica has installed the chosen state. */
-    public void onAdopted() {
-        exchange.forgetReports();
+    /** Ends the dispute, because an operator has chosen this state. The peers' states up to an index do not count. */
+    public void onChosen(long othersApplied) {
+        exchange.forgetReports(othersApplied);
         onRestored(logMillis);
         replay.dismiss();
-    }
-
-    private boolean advance(StateRepair running) {
-        // Installing the state would otherwise end the adoption as failed.
-        CompletableFuture<Boolean> waiting = adoption;
-        adoption = null;
-        boolean done = running.advance();
-        adoption = waiting;
-        if (done) {
-            if (waiting != null) {
-                exchange.forgetReports();
-            }
-            endAdoption(true);
-            context.metrics().divergenceRepaired();
-            LOG.log(
-                    Level.INFO,
-                    () -> "group " + context.group() + " has reinstalled the state of "
-                            + (waiting == null ? "the majority" : "the chosen replica"));
-        }
-        return done;
+        context.builds().disputedAt(0);
+        repair = null;
     }
 
     /** Records in the {@link BuildHistory} that the group has an active release, if it has. */
@@ -338,7 +349,7 @@ public final class DivergenceDetector {
 
     private void onReport(long peer, PeerMessage.Report report) {
         CheckpointHistory.Own own = history.at(report.checkpoint().index());
-        if (exchange.onReport(peer, report, hasActiveRelease()) && own != null && repair == null) {
+        if (exchange.onReport(peer, report, hasActiveRelease()) && own != null) {
             compare(own);
         }
     }
@@ -348,10 +359,12 @@ public final class DivergenceDetector {
         if (rollout.update(members())) {
             history.hurry();
         }
+        if (repairs()) {
+            dispute.judge(members());
+        }
         if (!differing.isEmpty()) {
             onDifference(own, differing);
         } else if (!exchange.hasDifferences()) {
-            quarantined = false;
             difference = null;
         }
     }
@@ -361,25 +374,18 @@ public final class DivergenceDetector {
             report(own, differing);
         }
         List<Long> majority = majority(own.checkpoint(), differing);
-        if (repairs()
-                && !rollout.isUnsettled()
-                && !majority.isEmpty()
-                && state.handler().unsavable() == null) {
+        if (isSettled() && !majority.isEmpty() && state.handler().unsavable() == null) {
             LOG.log(
                     Level.ERROR,
                     () -> CODE + " group " + context.group() + " serves no reads on this node until it has reinstalled"
                             + " the state of the majority " + names(majority));
-            quarantined = true;
-            // The peers warn until they see an equal digest, and an idle peer does not ask for one.
-            history.requestDigest();
-            repair = new StateRepair(context, state, majority);
-            repair.start();
+            repairFrom(majority, false);
         }
     }
 
     /**
      * Returns the keys of the voters whose hashes match each other but differ from this replica's, provided that they
-     * form a majority of all voters. Otherwise returns an empty list.
+     * form a majority of the voters that have a state. Otherwise returns an empty list.
      */
     private List<Long> majority(Checkpoint mine, Map<Long, Checkpoint> differing) {
         VoterSet voters = members().electorate().voters();
@@ -388,7 +394,7 @@ public final class DivergenceDetector {
                     .filter(each -> voters.contains(each.getKey()) && agreeAgainst(mine, candidate, each.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
-            if (agreeing.size() >= voters.majority()) {
+            if (dispute.isMajority(members(), agreeing::contains)) {
                 return agreeing;
             }
         }

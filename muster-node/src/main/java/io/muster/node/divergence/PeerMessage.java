@@ -39,7 +39,7 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * A diverged replica's request for one chunk of a healthy peer's serialized state. The state must include at least
+     * An earlier version's request for one chunk of a healthy peer's serialized state. The state must include at least
      * the entries up to log index {@code least}. A request with offset 0 starts a new transfer.
      */
     record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
@@ -103,7 +103,7 @@ public sealed interface PeerMessage {
             return switch (in.integer(0, Integer.MAX_VALUE)) {
                 case 1 -> report(in);
                 case 2 -> new Ask(in.integer(), in.integer(), in.integer(), size(in));
-                case 3 -> new Chunk(in.integer(), in.integer(), size(in), size(in), Payload.wrap(in.binary()));
+
                 default -> null;
             };
         } catch (MalformedValueException e) {

@@ -18,6 +18,7 @@ final class Rollout {
     static final int WRITES_MAX = 8;
 
     private final BuildHistory history;
+    private final ComparedState state;
     private final long self;
 
     /** Whether each peer that has reported runs this replica's build. */
@@ -34,7 +35,8 @@ final class Rollout {
 
     private boolean uniform;
 
-    Rollout(BuildHistory history, long self) {
+    Rollout(BuildHistory history, ComparedState state, long self) {
+        this.state = state;
         this.history = history;
         this.self = self;
     }
@@ -50,6 +52,17 @@ final class Rollout {
 
     boolean runsSameBuild(long peer) {
         return sameBuild.getOrDefault(peer, false);
+    }
+
+    /** Returns whether a peer applies the writes with another build. */
+    boolean isMixed() {
+        return sameBuild.containsValue(false);
+    }
+
+    /** Returns whether a member applies the writes. */
+    boolean isReplica(Membership members, long key) {
+        Membership.Member member = members.member(key);
+        return member != null && !MemberInfo.of(member).witness() && !state.isOnStandby(key);
     }
 
     List<String> writes() {
@@ -77,7 +90,7 @@ final class Rollout {
     }
 
     /** Forgets all comparisons, and suspends automatic repair until the states agree. */
-    void unsettle() {
+    private void unsettle() {
         history.unsettled(true);
         uniform = false;
         forgetStates();
@@ -97,17 +110,17 @@ final class Rollout {
         (agrees ? agreeing : others).add(peer);
         (agrees ? others : agreeing).remove(peer);
         // A replica that refused reads in the middle of a rollout would stop it with mixed builds.
-        disagreeing = sameBuild.containsValue(false) ? Set.of() : Set.copyOf(others);
+        disagreeing = isMixed() ? Set.of() : Set.copyOf(others);
     }
 
     /** Settles this replica if it can. Returns true when it finds that all replicas run one build again. */
     boolean update(Membership members) {
-        sameBuild.keySet().removeIf(peer -> members.member(peer) == null);
+        sameBuild.keySet().removeIf(peer -> !isReplica(members, peer));
         if (!isUnsettled() || members.members().isEmpty()) {
             return false;
         }
         List<Long> peers = members.members().stream()
-                .filter(member -> member.key() != self && !MemberInfo.of(member).witness())
+                .filter(member -> member.key() != self && isReplica(members, member.key()))
                 .map(Membership.Member::key)
                 .toList();
         boolean before = uniform;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the encoded state of a healthy replica to one diverged peer at a time. */
+/** Serves the encoded state to one diverged peer at a time. Only earlier versions of Muster ask for it this way. */
 final class StateDonor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long KEEP_NANOS = Duration.ofSeconds(10).toNanos();

@@ -1,5 +1,5 @@
 /**
- * Detection and repair of replicas whose results or state differ from those of their peers.
+ * Detection of replicas whose results or state differ from those of their peers.
  *
  * <p>Every class runs on the applier of its group. The Raft core is not involved: a diverged replica still has a
  * correct log, so it keeps voting and acknowledging.

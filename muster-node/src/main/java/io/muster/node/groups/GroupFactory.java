@@ -4,6 +4,7 @@ import io.muster.GroupException;
 import io.muster.MusterConfig;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
+import io.muster.config.RuntimeKeys;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopEvent;
@@ -144,7 +145,12 @@ public record GroupFactory(
         handler.opened(stored.index(), stored.term());
         if (!name.startsWith("muster-")
                 && (ApplicationBuild.of(handler) != null || ApplicationCode.of(handler) != null)) {
-            ApplyGate gate = new ApplyGate(stored, handler, environment::nanoTime);
+            ApplyGate gate = new ApplyGate(
+                    stored,
+                    handler,
+                    environment::nanoTime,
+                    config().get(RuntimeKeys.APPLY_TIMEOUT)
+                            .orElse(config().health().stuckAfter()));
             gate.open(name, id, recovery);
             state.guardWith(gate);
         }

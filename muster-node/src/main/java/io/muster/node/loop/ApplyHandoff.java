@@ -3,8 +3,13 @@ package io.muster.node.loop;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.Waiter;
+import io.muster.node.state.ApplyGate;
 import io.muster.node.state.ApplyTask;
 import io.muster.raft.Entry;
+import io.muster.raft.SnapshotMark;
+import io.muster.raft.Status;
+import io.muster.raft.Write;
+import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +30,9 @@ final class ApplyHandoff {
 
     private final GroupContext group;
     private final GroupOutlets outlets;
+    private final @Nullable VoidLookahead lookahead;
+    // The tasks that the lookahead has not cleared yet. The Raft replica bounds the entries that are not applied.
+    private final ArrayDeque<ApplyTask.Entries> held = new ArrayDeque<>();
     private long wokenAt = Long.MIN_VALUE;
     // The applier's mailbox if entries were queued without waking the applier; otherwise null.
     private @Nullable Mailbox<ApplyTask> sleeping;
@@ -32,11 +40,31 @@ final class ApplyHandoff {
     ApplyHandoff(GroupContext group, GroupOutlets outlets) {
         this.group = group;
         this.outlets = outlets;
+        ApplyGate gate = group.state().gate();
+        this.lookahead = gate == null ? null : new VoidLookahead(gate, group.restored());
+    }
+
+    void onWrite(Write write) {
+        if (lookahead != null) {
+            lookahead.onWrite(write);
+        }
     }
 
     void add(List<Entry> entries, @Nullable Waiter[] waiters) {
-        sleeping = outlets.applier(group.id());
-        sleeping.offerWithoutWaking(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
+        held.add(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
+    }
+
+    /** Queues the restore of a snapshot, which includes all entries that are held. */
+    void restore(SnapshotMark mark) {
+        outlets.applier(group.id()).offer(new ApplyTask.Restore(group.id(), group.state(), mark, List.copyOf(held)));
+        held.clear();
+    }
+
+    private void release(long upTo) {
+        while (!held.isEmpty() && held.getFirst().lastIndex() <= upTo) {
+            sleeping = outlets.applier(group.id());
+            sleeping.offerWithoutWaking(held.removeFirst());
+        }
     }
 
     /**
@@ -47,8 +75,9 @@ final class ApplyHandoff {
      * <p>If reads are waiting or many entries are unapplied, the thread is also told to report its progress
      * immediately.
      */
-    void finish(boolean leads, boolean readsWait, long unappliedBytes) {
-        boolean awaited = readsWait || unappliedBytes > APPLYING_MIN;
+    void finish(boolean leads, boolean readsWait, Status status) {
+        release(lookahead == null ? Long.MAX_VALUE : lookahead.cleared(status));
+        boolean awaited = readsWait || status.backlog().applying() > APPLYING_MIN;
         group.state().awaited(awaited);
         long tick = outlets.tick();
         if (sleeping != null

@@ -58,6 +58,7 @@ public final class GroupDriver {
     private final ProposalBatcher proposals;
     private final WriteRouter calls;
     private final ForwardedWriteReplies answers;
+    private final WriteOutcomes outcomes;
     private final PendingReads reads;
     private final MembershipCoordinator coordinator;
     private final IdentityFence fence;
@@ -66,6 +67,8 @@ public final class GroupDriver {
     private final ReadLeases readLeases = new ReadLeases();
     private final ApplyHandoff handoff;
     private final StateTraffic stateTraffic;
+    private final SentEntries sent;
+    private final VoidProposer voids;
     private final Consumer<Waiter> lost = this::lost;
     private final LongUnaryOperator timeOf;
 
@@ -77,7 +80,7 @@ public final class GroupDriver {
 
     private long now;
     private boolean changed = true;
-    private long applying;
+
     private boolean busy;
     /** This group's array index in the {@link GroupScheduler}. */
     int schedulerIndex;
@@ -86,8 +89,8 @@ public final class GroupDriver {
         this.groupContext = groupContext;
         this.outlets = outlets;
         this.handoff = new ApplyHandoff(groupContext, outlets);
-        this.stateTraffic =
-                new StateTraffic(groupContext, outlets, () -> snapshot().status());
+        this.sent = new SentEntries(groupContext);
+        this.voids = new VoidProposer(this, sent, groupContext.node().self());
         this.timeOf = outlets::timeOf;
 
         this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::append);
@@ -102,7 +105,10 @@ public final class GroupDriver {
             // The leaders of shards are spread by weight.
             coordinator.ignorePriority();
         }
-        SessionOpener sessionOpener = groupContext.sessionOpener(this::knownCommit);
+        this.stateTraffic =
+                new StateTraffic(groupContext, outlets, () -> snapshot().status(), coordinator.placement());
+        SessionOpener sessionOpener =
+                groupContext.sessionOpener(() -> placement().knownCommit(status()));
         CommandCompatibility versions = stateTraffic.compatibility();
         this.calls = new WriteRouter(
                 groupContext.id(),
@@ -114,6 +120,7 @@ public final class GroupDriver {
                 groupContext.seed());
         this.answers =
                 new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), versions);
+        this.outcomes = new WriteOutcomes(calls, answers);
         this.reads = new PendingReads(groupContext.node(), groupContext.seed(), this::step, this::reading, readLeases);
         this.placement = new ReplicaPlacement(groupContext, calls, coordinator);
         this.fence = new IdentityFence(
@@ -163,16 +170,21 @@ public final class GroupDriver {
         return placement.onReport(report, now);
     }
 
-    private long knownCommit() {
-        return placement.knownCommit(status());
-    }
-
     public ReplicaPlacement placement() {
         return placement;
     }
 
     public LogControl log() {
         return new LogControl(this, groupContext.lifetime(), outlets);
+    }
+
+    public VoidProposer voids() {
+        return voids;
+    }
+
+    /** Tells the peers of a change in this node's standing, and acts on it. */
+    public void checkStanding() {
+        stateTraffic.checkStanding();
     }
 
     public int id() {
@@ -332,16 +344,9 @@ public final class GroupDriver {
                 step(new Input.Applied(applied.index));
                 reads.applied(applied.index);
                 for (AppliedCall settled : applied.settled) {
-                    settle(settled);
+                    outcomes.applied(settled, now);
                 }
             }
-        }
-    }
-
-    private void settle(AppliedCall settled) {
-        switch (settled.waiter()) {
-            case WriteCall call -> calls.applied(call, settled.result(), now);
-            case RemoteCall call -> answers.applied(call, settled.result());
         }
     }
 
@@ -352,6 +357,7 @@ public final class GroupDriver {
     public void received(long peer, Call call) {
         begin();
         switch (call) {
+            case Call.Reply reply when reply.token() == SentEntries.TOKEN -> sent.onHandedOver(reply.payload());
             case Call.Reply reply -> {
                 if (!stateTraffic.onReply(peer, reply) && !coordinator.reply(reply)) {
                     calls.reply(reply, now);
@@ -381,17 +387,7 @@ public final class GroupDriver {
     }
 
     private void lost(Waiter waiter) {
-        switch (waiter) {
-            case WriteCall call -> calls.lost(call, now);
-            case RemoteCall call -> answers.lost(call);
-        }
-    }
-
-    private void refused(Effect.RefuseProposal effect) {
-        switch (proposals.refused()) {
-            case WriteCall call -> calls.refused(call, effect.refusal(), now);
-            case RemoteCall call -> answers.refuse(call, effect.refusal());
-        }
+        outcomes.lost(waiter, now);
     }
 
     /**
@@ -405,6 +401,7 @@ public final class GroupDriver {
             proposals.updatePause(now, leadership.leads());
             calls.retryUnblocked(now);
             proposals.flush(replica.isSyncing(), outlets.tick());
+            voids.onAppended();
             reads.sendRequests(now);
             // Published before any message is sent: lease reads must see every announced commit, and must stop before a
             // vote or a transfer is sent.
@@ -419,7 +416,7 @@ public final class GroupDriver {
             changed = false;
             publish();
         }
-        handoff.finish(leadership.leads(), reads.awaitsState(), applying);
+        handoff.finish(leadership.leads(), reads.awaitsState(), snapshot().status());
         busy = false;
     }
 
@@ -437,10 +434,11 @@ public final class GroupDriver {
         switch (effect) {
             case Write write -> {
                 leadership.onWrite(write);
+                handoff.onWrite(write);
                 outlets.writeBatch().add(write);
             }
             case Effect.Send send -> {
-                if (fence.maySend(send.message())) {
+                if (fence.maySend(send.message()) && voids.passes(send.message())) {
                     outlets.send(send.message());
                 }
             }
@@ -450,7 +448,7 @@ public final class GroupDriver {
                         .offer(new LogTask.Fetch(
                                 groupContext.id(), fetch.reader(), fetch.from(), fetch.to(), fetch.maxBytes()));
             case Effect.Accepted accepted -> proposals.accepted(accepted);
-            case Effect.RefuseProposal refusal -> refused(refusal);
+            case Effect.RefuseProposal refusal -> outcomes.refused(proposals.refused(), refusal.refusal(), now);
             case Effect.AnswerRead answer ->
                 reads.answered(
                         answer.read(), answer.index(), groupContext.state().applied());
@@ -459,7 +457,7 @@ public final class GroupDriver {
             case Effect.RefuseRequest refusal -> coordinator.refused(refusal.request(), refusal.refusal());
             case Effect.Distrust distrust -> groupContext.node().distrust(distrust.peer());
             case Effect.FetchSnapshot fetch -> stateTraffic.fetch(fetch);
-            case Effect.Restore restore -> stateTraffic.restore(restore);
+            case Effect.Restore restore -> handoff.restore(restore.mark());
             case Effect.Announce announced -> announced(announced);
             case Effect.Halt halt -> outlets.halt(halt.reason());
         }
@@ -469,6 +467,7 @@ public final class GroupDriver {
         if (leadership.endsLeadership(next)) {
             proposals.leadershipEnded(lost);
         }
+        sent.onAnnounce(next);
         leadership.onAnnounce(next);
         placement.onAnnounce(next, now);
         reads.leaderIs(next.leader(), now);
@@ -481,7 +480,7 @@ public final class GroupDriver {
     private void publish() {
         Status status = status();
         leadership.onCommit(status.commit());
-        applying = status.backlog().applying();
+
         LeaderReport remote = placement.update(status, replica, steps.frozen(), now);
         publisher.publish(status, remote, proposals.waiting(), steps.given(), now);
     }

@@ -39,9 +39,4 @@ public final class LogControl {
             driver.handle(new LoopEvent.SnapshotTaken(driver.id(), mark, 0));
         }
     }
-
-    /** Returns an index that no proposal made so far will exceed, or 0 while some wait to be appended. */
-    public long lastProposed() {
-        return driver.hasUnappendedProposals() ? 0 : driver.status().last();
-    }
 }

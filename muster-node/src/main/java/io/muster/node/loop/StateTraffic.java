@@ -4,6 +4,7 @@ import io.muster.duty.ConfinedTo;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.divergence.PeerMessage;
+import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.write.CommandCompatibility;
@@ -17,20 +18,25 @@ import io.muster.wire.Call;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the snapshot transfers and divergence checks of one group between its peers and this node's other threads. */
+/**
+ * Passes the snapshots, standings and divergence checks of one group between its peers and this node's other threads.
+ */
 @ConfinedTo("loop")
 final class StateTraffic {
     private final GroupContext group;
     private final GroupOutlets outlets;
     private final Supplier<Status> status;
+    private final StandingExchange standings;
     private final @Nullable MemberSchemas schemas;
 
-    StateTraffic(GroupContext group, GroupOutlets outlets, Supplier<Status> status) {
+    StateTraffic(GroupContext group, GroupOutlets outlets, Supplier<Status> status, LeaderPlacement placement) {
+        this.standings = new StandingExchange(group, status, placement);
         this.group = group;
         this.outlets = outlets;
         this.status = status;
-        ApplicationBuild build =
-                group.state().isCompared() ? ApplicationBuild.of(group.state().handler()) : null;
+        ApplicationBuild build = group.state().detector() != null
+                ? ApplicationBuild.of(group.state().handler())
+                : null;
         this.schemas =
                 build == null ? null : new MemberSchemas(group.id(), group.node(), this::members, build.commands());
     }
@@ -44,7 +50,10 @@ final class StateTraffic {
         return status.get().membership();
     }
 
-    /** Handles a reply that carries a peer's schema or hashes. Returns false if it is the answer to a call instead. */
+    /**
+     * Handles a reply that carries a peer's schema, standing or hashes. Returns false if it is the answer to a call
+     * instead.
+     */
     boolean onReply(long peer, Call.Reply reply) {
         if (reply.token() == PeerMessage.TOKEN) {
             onCheck(peer, reply.payload());
@@ -56,8 +65,16 @@ final class StateTraffic {
             schemas.onSchema(peer, reply.payload());
             // The releases that send no schema cannot restore subclasses either.
             markCurrent(peer);
+        } else if (reply.token() == StandingExchange.TOKEN) {
+            standings.onReport(peer, reply.payload());
+        } else {
+            return reply.token() == MemberSchemas.TOKEN;
         }
-        return reply.token() == PeerMessage.TOKEN || reply.token() == MemberSchemas.TOKEN;
+        return true;
+    }
+
+    void checkStanding() {
+        standings.check();
     }
 
     private void markCurrent(long peer) {
@@ -71,6 +88,7 @@ final class StateTraffic {
         if (schemas != null) {
             schemas.onConnected(peer);
         }
+        standings.onConnected(peer);
         onCheck(peer, null);
         outlets.snapshotWorker().offer(new SnapshotTask.Connected(peer));
     }
@@ -80,7 +98,7 @@ final class StateTraffic {
      * divergence. A null payload means that the peer has just connected.
      */
     private void onCheck(long peer, @Nullable Payload payload) {
-        if (group.state().isCompared()) {
+        if (group.state().detector() != null) {
             outlets.applier(group.id()).offer(new ApplyTask.FromPeer(group.id(), group.state(), peer, payload));
         }
     }
@@ -100,17 +118,22 @@ final class StateTraffic {
      * bears the cost of the transfer. If no follower has a snapshot, the peer asks for the specific snapshot that the
      * leader offered.
      *
-     * <p>While the replicas' states are known to have diverged, followers also decline the first kind of request, so
-     * that only the leader's state is copied.
+     * <p>While replicas differ and no majority can decide, followers also decline the first kind of request, so that
+     * only the leader's state is copied.
      */
     void onSnapshotRequest(long peer, Call.SnapshotAsk ask, boolean leads, boolean frozen) {
-        boolean declines = leads || group.state().divergence() != null;
-        boolean lacks = group.state().none() || group.state().isDiverged() || frozen;
+        boolean declines = leads || isForked();
+        boolean lacks = !group.state().standing().givesSnapshot() || frozen;
         if (lacks || (ask.seeks() && declines)) {
             group.node().send(peer, Call.SnapshotPiece.gone(ask));
         } else {
             outlets.snapshotWorker().offer(new SnapshotTask.Asked(peer, ask));
         }
+    }
+
+    private boolean isForked() {
+        DivergenceDetector detector = group.state().detector();
+        return detector != null && detector.difference() != null && !detector.isSettled();
     }
 
     /** Starts to download a snapshot. A witness has no state, so it stores only the snapshot's header. */
@@ -120,9 +143,5 @@ final class StateTraffic {
                         group.state().none()
                                 ? new SnapshotTask.Head(group.id(), fetch.mark())
                                 : SnapshotTask.Offered.of(fetch, group.id(), group.node()));
-    }
-
-    void restore(Effect.Restore restore) {
-        outlets.applier(group.id()).offer(new ApplyTask.Restore(group.id(), group.state(), restore.mark()));
     }
 }

@@ -6,11 +6,13 @@ import io.muster.MusterException;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Status;
 import io.muster.raft.quorum.VoterSet;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.function.LongPredicate;
+import java.util.Optional;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the leader of one group transfers leadership, and to which voter.
  *
- * <p>A leader transfers on request, when its disk is full or hangs, when it is a witness, and when a voter with a
- * higher priority is available.
+ * <p>A leader transfers on request, when its disk is full or hangs, when it is a witness, when it does not serve
+ * the group and another voter does, and when a voter with a higher priority is available.
  */
 @ConfinedTo("loop")
 public final class LeaderPlacement {
@@ -39,8 +41,7 @@ public final class LeaderPlacement {
     private final LeaderPriority priority;
     private final LogStallDetector stallDetector = new LogStallDetector();
     private boolean leads;
-    private LongPredicate onStandby = key -> false;
-    private LongPredicate busy = key -> false;
+    private LongFunction<ReplicaStanding> standings = key -> ReplicaStanding.SERVING;
     // The term in which this node began to transfer its leadership, or 0 if it has not.
     private long transferTerm;
     // The voter that was last asked to take over leadership because this node's disk is full, or 0.
@@ -55,21 +56,35 @@ public final class LeaderPlacement {
         this.transfers = transfers;
         this.election = node.config().timing().electionTimeout();
         this.priority = new LeaderPriority(
-                node.config(), peer -> node.connected(peer) && !busy.test(peer) ? peers().eagerness(peer) : 0);
+                node.config(), peer -> node.connected(peer) && serves(peer) ? peers().eagerness(peer) : 0);
     }
 
     private PeerRegistry peers() {
         return node.peerAdmission().peerRegistry();
     }
 
-    /** Sets the test for members that run another release than the active one, and so cannot answer writes. */
-    public void avoid(LongPredicate standbys) {
-        onStandby = standbys;
+    /** Sets the source of the other members' standings. */
+    public void judgeBy(LongFunction<ReplicaStanding> known) {
+        standings = known;
     }
 
-    /** Sets the test for members that apply no entries now, because they are writing a large snapshot. */
-    public void avoidBusy(LongPredicate writers) {
-        busy = writers;
+    private boolean serves(long peer) {
+        return standings.apply(peer).serves();
+    }
+
+    /**
+     * Starts a transfer to a voter of a given standing, if this node leads. Returns false if there is no such voter.
+     */
+    public boolean yieldTo(Status seen, ReplicaStanding.Kind kind) {
+        if (!leads || seen.successor() != 0) {
+            return true;
+        }
+        Optional<Long> target = best(
+                seen,
+                candidates(seen)
+                        .filter(peer -> standings.apply(peer.peer()).kind() == kind && node.alive(peer.peer())));
+        target.ifPresent(this::yieldTo);
+        return target.isPresent();
     }
 
     /** Records that a peer does not lead because of a snapshot, which must not delay the return of its leadership. */
@@ -164,7 +179,7 @@ public final class LeaderPlacement {
      */
     void transfer(long key, MembershipCoordinator.Answer answer) {
         long target = key == 0 ? bestTarget() : key;
-        String why = key != 0 && onStandby.test(key)
+        String why = key != 0 && standings.apply(key).isStandby()
                 ? "'" + node.nameOf(key) + "' is on standby, because it does not run the active release"
                 : whyNotLeader(target, key != 0);
         if (target == node.self()) {
@@ -194,7 +209,7 @@ public final class LeaderPlacement {
         if (name == null || !status.get().membership().electorate().contains(key)) {
             return (name == null ? "the requested node" : "'" + name + "'") + " does not vote in this group";
         }
-        if (chosen && busy.test(key)) {
+        if (chosen && standings.apply(key).kind() == ReplicaStanding.Kind.SAVING) {
             return "'" + name + "' is writing a snapshot; try again when it has finished";
         }
         return peers().mayLead(key) ? null : "'" + name + "' never leads because of its muster.leadership.preference";
@@ -206,18 +221,21 @@ public final class LeaderPlacement {
      */
     private long bestTarget() {
         Status seen = status.get();
+        return best(seen, candidates(seen)).orElse(0L);
+    }
+
+    private Optional<Long> best(Status seen, Stream<Status.PeerStatus> candidates) {
         VoterSet voters = seen.membership().electorate().voters();
         // A voter that is about to lose its vote may be the only one that holds the log.
-        return candidates(seen)
+        return candidates
                 .max(Comparator.comparing((Status.PeerStatus peer) -> Autopilot.holdsLog(seen, peer))
                         .thenComparing(peer -> node.responsive(peer.peer()))
                         .thenComparing(peer -> voters.contains(peer.peer()))
-                        .thenComparing(peer -> !onStandby.test(peer.peer()))
-                        .thenComparing(peer -> !busy.test(peer.peer()))
+                        .thenComparing(peer -> standings.apply(peer.peer()).isAvailable())
+                        .thenComparing(peer -> serves(peer.peer()))
                         .thenComparingInt(peer -> peers().eagerness(peer.peer()))
                         .thenComparingLong(Status.PeerStatus::match))
-                .map(Status.PeerStatus::peer)
-                .orElse(0L);
+                .map(Status.PeerStatus::peer);
     }
 
     /**

@@ -34,6 +34,11 @@ public final class ConnectedClients {
         return count;
     }
 
+    /** Returns a copy of the keys. */
+    public List<Long> all() {
+        return List.copyOf(keys);
+    }
+
     /** Returns all clients, or only those that have connected since the last call. */
     public List<Long> take(boolean all) {
         List<Long> taken = new ArrayList<>(all ? keys : arrivals);

@@ -74,12 +74,12 @@ public final class NodeMetadataFile {
                 found.confirm(device);
                 return found;
             }
-            
+
             NodeMetadata first = found == null ? fresh : found.metadata;
             AtomicFiles.replace(device, NAME, NEW, 2L * SLOT, file -> {
                 file.write(0, encode(first, 2));
                 file.write(SLOT, encode(first, 1));
-                });
+            });
             return new NodeMetadataFile(device, first, 2);
         } catch (UncheckedIOException e) {
             throw new LogFailedException(NAME, 0, "cannot read or create the node metadata of this data directory", e);

@@ -1,6 +1,7 @@
 package io.muster.node.release;
 
 import io.muster.node.env.NodeLogger;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
@@ -102,18 +103,18 @@ final class Donor {
         }
         long leader = group.local().status().leader();
         long self = group.node().self();
-        boolean preceded = group.replicas(view).stream()
+        boolean preceded = group.peers(ReplicaStanding::givesState).stream()
                 .anyMatch(key -> !view.replica() || (self != leader && (key == leader || key < self)));
         boolean waits = preceded || pending.base().attempt() > 0;
         if (waits && stalledNanos < Duration.ofMillis(pending.patienceMillis()).toNanos() / 2) {
             return null;
         }
         if (view.replica()) {
-            return group.state().isDiverged()
-                    ? null
-                    : new Source(pending.seal(), group.tasks().baseOfState(pending.seal()));
+            return group.state().standing().givesState()
+                    ? new Source(pending.seal(), group.tasks().baseOfState(pending.seal()))
+                    : null;
         }
-        SnapshotMark mark = group.newestSnapshot();
+        SnapshotMark mark = group.state().standing().givesSnapshot() ? group.newestSnapshot() : null;
         return mark != null && view.ledger().acceptsBase(mark.last().index(), group.holders(view))
                 ? new Source(pending.seal(), group.tasks().baseOfSnapshot(mark))
                 : null;

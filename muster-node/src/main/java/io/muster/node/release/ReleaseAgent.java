@@ -155,6 +155,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
             seen = pending;
             seenResolved = ledger.resolved();
             changedAt = group.now();
+            // The leader should move as soon as a switch ends.
+            group.onLoop(group.local().driver()::checkStanding);
         }
         health.update(view, pending == null ? 0 : group.now() - changedAt);
         log.update(view);
@@ -168,7 +170,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
         donor.clear();
         if (!ledger.isEmpty()) {
-            busy |= snapshots.step(view, health.needsTrial(view));
+            busy |= snapshots.step(view, health.needsTrial(view), this::wake);
         }
         if (ledger.active() == 0) {
             if (enabled && activation.survey(view)) {
@@ -212,14 +214,6 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (view.announced() && health.maySeal(view)) {
             Trial trial = view.trial();
             seal(view, trial == null ? 0 : trial.nanos());
-        }
-        // Until the log shows this node as a standby, the next leader might hand back.
-        if (group.leads() && view.announced()) {
-            group.replicas(view).stream()
-                    .filter(view.members().electorate()::contains)
-                    .filter(group.node().peerAdmission().peerRegistry()::mayLead)
-                    .findAny()
-                    .ifPresent(key -> group.onLoop(() -> group.local().transferTo(key)));
         }
     }
 

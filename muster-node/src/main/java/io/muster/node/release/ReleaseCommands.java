@@ -30,7 +30,6 @@ public final class ReleaseCommands {
     private static final String CODE = "MUSTER-0614";
     private static final Duration POLL = Duration.ofMillis(10);
     private static final int RESEND_POLLS = 25;
-    private static final int PAGE_BYTES = 1 << 20;
 
     private final ReleaseAgent agent;
     private final ReleasedGroup group;
@@ -45,13 +44,9 @@ public final class ReleaseCommands {
 
     /** Returns the id of a reachable replica, from which this standby can borrow a snapshot. */
     public String replica() {
-        await("no node of the active release could be reached", () -> {}, () -> !group.replicas(group.view())
+        await("no node of the active release could be reached", () -> {}, () -> !group.readers()
                 .isEmpty());
-        ReleaseView view = group.view();
-        return group.replicas(view).stream()
-                .map(key -> ReleasedGroup.nameOf(view, key))
-                .findFirst()
-                .orElseGet(this::replica);
+        return group.readers().stream().findFirst().orElseGet(this::replica);
     }
 
     /** Waits until this standby stores a snapshot that covers all that it has seen committed. */
@@ -94,7 +89,7 @@ public final class ReleaseCommands {
     public SortedMap<String, Long> force(boolean dryRun) {
         ReleaseView view = group.view();
         Switch pending = view.ledger().pending();
-        if (pending == null || view.replica() || !group.replicas(view).isEmpty()) {
+        if (pending == null || view.replica() || !group.replicas().isEmpty()) {
             throw refused(Objects.requireNonNullElse(
                     agent.health().waitsFor(view), "no switch waits for a node of the active release"));
         }
@@ -126,15 +121,7 @@ public final class ReleaseCommands {
         long bytes = 0;
         while (first + entries.size() <= last) {
             long next = first + entries.size();
-            CompletableFuture<List<Entry>> page = new CompletableFuture<>();
-            group.onLoop(() -> group.local()
-                    .driver()
-                    .log()
-                    .query(log -> page.complete(
-                            log.restored(group.id()).terms().base().index() < next
-                                    ? log.read(group.id(), next, last, PAGE_BYTES)
-                                    : List.of())));
-            List<Entry> found = result("the log was not read", page);
+            List<Entry> found = result("the log was not read", group.read(next, last));
             bytes += Entry.bytes(found);
             if (found.isEmpty() || bytes > Runtime.getRuntime().maxMemory() / 4) {
                 throw refused(

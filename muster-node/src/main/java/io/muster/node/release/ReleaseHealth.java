@@ -1,6 +1,7 @@
 package io.muster.node.release;
 
 import io.muster.Administration.ReleaseStatus;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.state.ReleaseView;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
@@ -70,7 +71,8 @@ final class ReleaseHealth {
             return false;
         }
         // Without a replica, no caller is served anyway, and loading the base is the trial.
-        return group.replicas(view).isEmpty() || (view.trial() != null && awaitsApproval(view) == null);
+        return group.replicas().isEmpty()
+                || (view.trial() != null && awaitsApproval(view) == null && !group.isDisputed());
     }
 
     private @Nullable String awaitsApproval(ReleaseView view) {
@@ -99,7 +101,7 @@ final class ReleaseHealth {
         if (!admitted) {
             return whyNotAdmitted(view);
         }
-        return view.replica() || !group.replicas(view).isEmpty() ? null : noReplica(view);
+        return view.replica() || !group.replicas().isEmpty() ? null : noReplica(view);
     }
 
     private @Nullable String whyNotAdmitted(ReleaseView view) {
@@ -110,7 +112,7 @@ final class ReleaseHealth {
         if (waits != null) {
             return waits;
         }
-        if (group.replicas(view).isEmpty()) {
+        if (group.replicas().isEmpty()) {
             return noReplica(view);
         }
         if (view.trial() == null || !view.announced()) {
@@ -137,15 +139,25 @@ final class ReleaseHealth {
     String waitsFor(ReleaseView view) {
         ReleaseLedger ledger = view.ledger();
         Switch pending = ledger.pending();
-        boolean served = view.replica() || !group.replicas(view).isEmpty();
+        boolean served = view.replica() || !group.replicas().isEmpty();
         if (pending != null) {
-            return stalled && !served && !pending.base().isComplete() ? withoutBase(ledger, pending) : null;
+            if (!stalled || pending.base().isComplete()) {
+                return null;
+            }
+            return group.isDisputed() ? disputed() : served ? null : withoutBase(ledger, pending);
+        }
+        if (needsTrial(view) && group.isDisputed()) {
+            return disputed();
         }
         String own = problem(view);
         if (own != null) {
             return failedTrial(group.own(), group.node().config().node().id(), own);
         }
         return served && needsTrial(view) && group.desired(view) == group.own() ? awaitsApproval(view) : null;
+    }
+
+    private String disputed() {
+        return WAITS + "the rollout waits, because replicas have differed. " + DivergenceDetector.remedy(group.name());
     }
 
     private static String withoutBase(ReleaseLedger ledger, Switch pending) {

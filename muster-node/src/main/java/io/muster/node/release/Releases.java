@@ -1,21 +1,17 @@
 package io.muster.node.release;
 
 import io.muster.Administration.ReleaseStatus;
-import io.muster.ClusterStatus.Phase;
-import io.muster.Host;
 import io.muster.MusterConfig;
-import io.muster.Requests;
 import io.muster.codec.Unpacker;
-import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
-import io.muster.node.loop.NodeLoop;
+import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.remote.RemoteGroup;
 import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleasedState;
 import io.muster.node.storage.NodeStorage;
 import io.muster.release.ReleaseKey;
-import io.muster.release.ReleaseLedger;
 import io.muster.spi.CommandHandler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the groups of a node that can switch between releases to their agents, and starts and stops these. */
 public final class Releases {
@@ -35,71 +32,48 @@ public final class Releases {
 
     private final Map<String, ReleaseAgent> agents = new TreeMap<>();
     private final NodeStorage storage;
-    private final NodeHealth health;
+    private final NodeAccess access;
     private final LongSupplier directoryId;
     private final boolean enabled;
     private final boolean durable;
 
     /** Prepares the agents. Must be called before the node's threads start. */
-    public Releases(
-            Map<String, LocalGroup> groups,
-            NodePorts node,
-            NodeLoop loop,
-            NodeStorage storage,
-            Requests requests,
-            Host host,
-            NodeHealth health) {
+    public Releases(Map<String, LocalGroup> groups, NodeAccess access, NodeStorage storage) {
+        NodePorts node = access.ports();
         this.storage = storage;
-        this.health = health;
+        this.access = access;
         this.directoryId = () -> node.peerAdmission().peerRegistry().directoryId(node.self());
         this.enabled = ReleaseKey.of(node.config()).enabled();
         this.durable = node.config().storage().dataDirectory() != null;
         // A node without storage has no incarnation, but has a new directory id at each start.
         long process = storage.metadata().metadata().incarnation()
                 ^ storage.metadata().metadata().directoryId();
-        Map<Integer, ReleasedGroup> byId = new TreeMap<>();
-        Map<Integer, LocalGroup> readable = new TreeMap<>();
-        Map<Integer, TurnAgent> turns = new TreeMap<>();
         groups.forEach((name, local) -> {
-            ClientGroup remote = new ClientGroup(local, node, requests, host, health);
-            StandbyReads standby = null;
-            if (!name.startsWith("muster-") && node.config().client()) {
-                local.handle().reads().routeWith(new StandbyReads(remote, this::hasEnded));
-            } else if (!name.startsWith("muster-") && !local.state().none()) {
-                readable.put(local.driver().id(), local);
-            }
             if (local.state() instanceof ReleasedState state) {
                 int id = local.driver().id();
-                ReleaseTasks tasks =
-                        new ReleaseTasks(id, state, loop.applier(id), storage.snapshots(), chunkBytes(node.config()));
-                ReleasedGroup group = new ReleasedGroup(local, tasks, node, loop, requests, host);
-                byId.put(id, group);
-                readable.put(id, local);
-                ReleaseAgent agent = connect(group, process);
-                agents.put(name, agent);
-                standby = new StandbyReads(new StandbyGroup(group, agent.health()), this::hasEnded);
-            }
-            if (readable.containsKey(local.driver().id())) {
-                TurnAgent agent = new TurnAgent(remote, loop);
-                agent.connect();
-                turns.put(local.driver().id(), agent);
-                StandbyReads others = new StandbyReads(remote, this::hasEnded);
-                local.handle().reads().routeWith(new TurnReads(local.state(), agent, others, standby));
+                ReleaseTasks tasks = new ReleaseTasks(
+                        id, state, access.loop().applier(id), storage.snapshots(), chunkBytes(node.config()));
+                agents.put(name, connect(new ReleasedGroup(local, access, tasks), process));
             }
         });
-        if (!readable.isEmpty()) {
-            ReplicaReads reads = new ReplicaReads(host, node.config(), readable, loop);
-            requests.serve(ReleaseRequests.TOPIC, new ReleaseRequests(byId, readable, reads, enabled)::answer);
-            requests.serve(TurnPeers.TOPIC, request -> answerTurn(turns, new Unpacker(request)));
-        }
         if (!node.config().client()) {
             advise(groups, node.config());
         }
     }
 
-    private static CompletableFuture<byte[]> answerTurn(Map<Integer, TurnAgent> turns, Unpacker in) {
-        TurnAgent agent = turns.get(in.integer(Integer.MIN_VALUE, Integer.MAX_VALUE));
-        return CompletableFuture.completedFuture(agent == null ? new byte[0] : agent.answer(in));
+    /** Returns where a group's reads go while this node is on standby, or null if the group has no releases. */
+    public @Nullable RemoteGroup asStandby(String group) {
+        ReleaseAgent agent = agents.get(group);
+        return agent == null ? null : new StandbyGroup(agent.group(), agent.health());
+    }
+
+    /** Answers a peer's request about the releases of a group, whose operation and group id have been read. */
+    public CompletableFuture<byte[]> answer(int id, int operation, Unpacker in) {
+        return agents.values().stream()
+                .filter(agent -> agent.group().id() == id)
+                .findFirst()
+                .map(agent -> ReleaseRequests.answer(agent.group(), enabled, operation, in))
+                .orElseThrow(() -> new IllegalArgumentException("this node has no such group with releases"));
     }
 
     private static int chunkBytes(MusterConfig config) {
@@ -110,22 +84,15 @@ public final class Releases {
 
     private ReleaseAgent connect(ReleasedGroup group, long process) {
         StopRecord record = StopRecord.recover(storage.files(), group, directoryId.getAsLong());
-        ReleaseAgent agent = new ReleaseAgent(group, enabled, process, record, () -> health.isStopping() || hasEnded());
+        ReleaseAgent agent = new ReleaseAgent(
+                group, enabled, process, record, () -> access.health().isStopping() || access.hasEnded());
         group.state().observe(agent, group.node().self(), process);
 
-        group.local().driver().coordinator().placement().avoid(key -> {
-            ReleaseLedger ledger = group.view().ledger();
-            return ledger.active() != 0 && ledger.releaseOf(key) != ledger.active();
-        });
         if (enabled) {
             // Reads the class files here, so that the event loop never does.
             group.own();
         }
         return agent;
-    }
-
-    private boolean hasEnded() {
-        return health.failure() != null || health.phase() == Phase.STOPPED;
     }
 
     private void advise(Map<String, LocalGroup> groups, MusterConfig config) {

@@ -1,7 +1,9 @@
 package io.muster.node.release;
 
 import io.muster.duty.ExponentialBackoff;
-import io.muster.node.snapshots.SnapshotTask;
+import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.resync.Resync;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.Trial;
@@ -29,8 +31,7 @@ final class SnapshotKeeper {
     private final AtomicLong wanted = new AtomicLong();
 
     private @Nullable CompletableFuture<?> running;
-    private @Nullable CompletableFuture<byte[]> asked;
-    private long askedPeer;
+    private Resync resync;
     private long resolved;
     private long nextAt;
     private int attempts;
@@ -39,6 +40,7 @@ final class SnapshotKeeper {
 
     SnapshotKeeper(ReleasedGroup group) {
         this.group = group;
+        this.resync = new Resync(group);
         this.nextAt = group.now();
         this.triedAt = group.now();
     }
@@ -53,7 +55,7 @@ final class SnapshotKeeper {
      *
      * @param needsTrial whether this standby's readiness or a switch depends on its trial
      */
-    boolean step(ReleaseView view, boolean needsTrial) {
+    boolean step(ReleaseView view, boolean needsTrial, Runnable wake) {
         if (view.ledger().resolved() != resolved) {
             resolved = view.ledger().resolved();
             want(resolved);
@@ -72,15 +74,30 @@ final class SnapshotKeeper {
         if (needsTrial) {
             runTrial(view);
         }
+        if (!view.replica() && !group.state().standing().givesSnapshot()) {
+            return resolveDispute();
+        }
         if (group.snapshotIndex() >= wanted.get()) {
             attempts = 0;
-            asked = null;
+            resync = new Resync(group);
             return running != null;
         }
-        if (asked != null) {
-            fetch(asked);
-        } else if (running == null && group.now() - nextAt >= 0) {
-            request(view);
+        if (running == null && group.now() - nextAt >= 0) {
+            request(view, wake);
+        }
+        return true;
+    }
+
+    /** A disputed snapshot may be the only copy of the right state. Only replicas that check each other replace it. */
+    private boolean resolveDispute() {
+        List<Long> donors = group.peers(ReplicaStanding::givesState);
+        DivergenceDetector detector = group.state().detector();
+        if (donors.size() > 1 && detector != null && detector.verdict() == ReplicaStanding.Verdict.DISPUTED) {
+            group.onApplier(() -> {
+                if (detector.verdict() == ReplicaStanding.Verdict.DISPUTED) {
+                    detector.repairFrom(donors, false);
+                }
+            });
         }
         return true;
     }
@@ -120,32 +137,13 @@ final class SnapshotKeeper {
         }
     }
 
-    private void request(ReleaseView view) {
-        List<Long> replicas = group.replicas(view);
+    private void request(ReleaseView view, Runnable wake) {
         if (view.replica()) {
             running = group.takeSnapshot();
-        } else if (!replicas.isEmpty()) {
-            // The leader is first in the list, and is spared if a follower can serve.
-            askedPeer = replicas.get(replicas.size() - 1 - attempts % replicas.size());
-            asked = ReleaseRequests.askSnapshot(group, ReleasedGroup.nameOf(view, askedPeer), wanted.get());
+            nextAt = group.now() + RETRY.after(++attempts).toNanos();
         } else {
-            return;
-        }
-        nextAt = group.now() + RETRY.after(++attempts).toNanos();
-    }
-
-    private void fetch(CompletableFuture<byte[]> answer) {
-        if (!answer.isDone()) {
-            return;
-        }
-        SnapshotMark mark = answer.isCompletedExceptionally() ? null : ReleaseRequests.mark(answer.resultNow());
-        // The Raft replica keeps a snapshot without restoring it only if the log has committed its entries.
-        if (mark != null && group.state().applied() < mark.last().index()) {
-            return;
-        }
-        asked = null;
-        if (mark != null) {
-            group.loop().snapshotWorker().offer(SnapshotTask.Offered.from(askedPeer, group.id(), mark));
+            // The leader is first in the list, and is spared if a follower can serve.
+            resync.step(group.replicas().reversed(), wanted.get(), wake);
         }
     }
 }

@@ -5,7 +5,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Requests;
-import io.muster.node.state.ReleaseView;
+import io.muster.node.remote.RemoteGroup;
 import io.muster.read.ReadOptions;
 import java.util.List;
 import java.util.Objects;
@@ -37,10 +37,7 @@ record StandbyGroup(ReleasedGroup group, ReleaseHealth health) implements Remote
 
     @Override
     public List<String> replicas() {
-        ReleaseView view = group.view();
-        return group.replicas(view).stream()
-                .map(key -> ReleasedGroup.nameOf(view, key))
-                .toList();
+        return group.readers();
     }
 
     @Override

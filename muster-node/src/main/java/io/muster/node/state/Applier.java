@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +93,7 @@ public final class Applier implements Duty {
         this.store = store;
         this.snapshots = snapshots;
         this.captures = new Captures(snapshots, store);
-        this.checks = new DivergenceChecks(snapshots);
+        this.checks = new DivergenceChecks();
         this.applyProgress = applyProgress;
         this.loop = loop;
         this.metrics = metrics;
@@ -194,8 +193,11 @@ public final class Applier implements Duty {
     private static int admitted(GroupStateMachine state, List<Entry> entries) {
         ApplyGate gate = state.gate();
         int covered = state.restored().covered(entries);
-        if (gate == null || covered > 0) {
-            return gate == null ? entries.size() : covered;
+        if (covered > 0 || awaitsRepair(state)) {
+            return covered;
+        }
+        if (gate == null) {
+            return entries.size();
         }
         int admitted = gate.admitted(entries.subList(0, StateReplay.endOfBatch(entries, 0)));
         if (admitted == 0) {
@@ -204,11 +206,21 @@ public final class Applier implements Duty {
         return admitted;
     }
 
+    private static boolean awaitsRepair(GroupStateMachine state) {
+        DivergenceDetector detector = state.detector();
+        return detector != null
+                && detector.repair() != null
+                && !state.standing().isStandby();
+    }
+
     private void resume(ApplyTask.Resume task) {
         if (task.mark != null && task.mark.last().index() > task.state.applied()) {
             load(task.group, task.state, task.mark);
         }
-        Objects.requireNonNull(task.state.gate()).resume();
+        ApplyGate gate = task.state.gate();
+        if (gate != null) {
+            gate.resume();
+        }
         stopped.take(task.group).forEach(this::applyAndCapture);
         if (task.saves) {
             snapshots.force(task.group);
@@ -228,6 +240,7 @@ public final class Applier implements Duty {
         }
         // The snapshot includes the entries of a stopped group, whose callers must still be told.
         stopped.take(task.group).forEach(this::applyAndCapture);
+        task.skipped.forEach(this::applyAndCapture);
         loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
     }
 

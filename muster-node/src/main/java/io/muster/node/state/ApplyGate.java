@@ -4,11 +4,13 @@ import io.muster.apply.HeapReserve;
 import io.muster.apply.VoidDecision;
 import io.muster.apply.WriteFailedException;
 import io.muster.node.call.RepeatedWrites;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -29,7 +31,11 @@ public final class ApplyGate {
     public static final String ENDED_PROCESSES = "two processes have ended in the write";
 
     private static final int DECISIONS_KEPT = 4096;
+    private static final long BLOCKING_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SLOW_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** The time to put a promise on the disk before the liveness probe fails, which may end the process at once. */
+    private static final long MARGIN_NANOS = Duration.ofMillis(500).toNanos();
 
     /**
      * Why the group applies nothing.
@@ -69,16 +75,20 @@ public final class ApplyGate {
     private final EntryId stored;
     private final LongSupplier nanoTime;
     private final RepeatedWrites repeats;
+    private final long limitNanos;
     private final AtomicReference<@Nullable Entry> running = new AtomicReference<>();
     private Runnable attention = () -> {};
     private @Nullable Marker marker;
 
     // The term of each promised write by its index.
     private final TreeMap<Long, Long> promises = new TreeMap<>();
+    // The term of each entry in the log that voids a later write than the applied ones, by the index of that write.
+    private final TreeMap<Long, Long> announced = new TreeMap<>();
     private final TreeMap<Long, VoidDecision> decisions = new TreeMap<>();
     private volatile long lastDecided;
     private long visible;
-    private EntryId failedBefore = EntryId.ZERO;
+    private EntryId noted = EntryId.ZERO;
+    private Runnable eraseNote = () -> {};
     private @Nullable Thread applier;
     private volatile @Nullable Stop stop;
     private volatile @Nullable CompletableFuture<Boolean> cleaned;
@@ -86,18 +96,26 @@ public final class ApplyGate {
     private volatile @Nullable String warning;
     private volatile long warningUntil;
 
+    // Tells two runs of one entry apart. Only the applier writes it.
+    private volatile int batches;
+    private volatile long blocking;
     private volatile long slow;
+    private volatile long overdueAt;
+    private volatile boolean overtaken;
 
     // Confined to the event loop.
     private long observed;
+    private int observedBatch;
     private long observedAt;
 
     /**
      * Creates an open gate.
      *
      * @param stored the end of the log when this process started
+     * @param limit how long a write may run
      */
-    public ApplyGate(EntryId stored, CommandHandler handler, LongSupplier nanoTime) {
+    public ApplyGate(EntryId stored, CommandHandler handler, LongSupplier nanoTime, Duration limit) {
+        this.limitNanos = limit.toNanos();
         this.stored = stored;
         this.nanoTime = nanoTime;
         this.repeats = new RepeatedWrites(handler, nanoTime);
@@ -118,9 +136,22 @@ public final class ApplyGate {
         return repeats;
     }
 
-    /** Records that the previous process failed at a write, and that none has made it visible. */
-    public synchronized void failedBefore(EntryId write) {
-        failedBefore = write;
+    /**
+     * Records that a note on the disk says that no process has made a write visible.
+     *
+     * @param erase removes the note; the gate runs it before the write becomes visible
+     */
+    public synchronized void onNoted(EntryId write, Runnable erase) {
+        noted = write;
+        eraseNote = erase;
+    }
+
+    /** Stores such a note if it is true, so that later processes stay certain. */
+    public synchronized void note(EntryId write, Runnable store, Runnable erase) {
+        if (wasNeverVisible(write)) {
+            store.run();
+            onNoted(write, erase);
+        }
     }
 
     /** Returns whether an entry was in the log when this process started. */
@@ -130,7 +161,7 @@ public final class ApplyGate {
 
     /** Returns whether it is certain that no process with this data directory has made a write visible. */
     public synchronized boolean wasNeverVisible(EntryId write) {
-        return write.index() > visible && (!isReplayed(write) || write.equals(failedBefore));
+        return write.index() > visible && (!isReplayed(write) || write.equals(noted));
     }
 
     /** Returns whether this process has made the state at an index visible. */
@@ -148,7 +179,15 @@ public final class ApplyGate {
     }
 
     public synchronized boolean isPromised(EntryId write) {
-        return promises.getOrDefault(write.index(), -1L) == write.term();
+        return promises.getOrDefault(write.index(), -1L) == write.term()
+                || announced.getOrDefault(write.index(), -1L) >= write.term();
+    }
+
+    /** Gives up a write because an entry that voids it has reached the log. That entry need not be committed. */
+    public synchronized void announce(VoidDecision proposed) {
+        if (proposed.content().first() > visible) {
+            announced.merge(proposed.content().first(), proposed.at().term(), Math::max);
+        }
     }
 
     /** Records a committed decision. The applier passes its writes once it is told to resume. */
@@ -173,6 +212,26 @@ public final class ApplyGate {
     /** Returns why the group applies nothing, or null if it is not stopped. */
     public @Nullable Stop stop() {
         return stop;
+    }
+
+    /** Returns how the group has stopped, or null if it has not. */
+    ReplicaStanding.@Nullable Kind standing() {
+        Entry entry = running.get();
+        if (stop == null && (entry == null || entry.index() != blocking)) {
+            return null;
+        }
+        return overtaken ? ReplicaStanding.Kind.OVERTAKEN : ReplicaStanding.Kind.STOPPED;
+    }
+
+    /** Records whether another replica has applied the write at which the group has stopped. */
+    public void overtaken(boolean now) {
+        overtaken = now;
+    }
+
+    /** Returns the nanoseconds after which the write that {@link #stuck} returns must be given up. */
+    public long nanosLeft() {
+        Entry entry = running.get();
+        return entry != null && entry.index() == slow ? overdueAt - nanoTime.getAsLong() : Long.MAX_VALUE;
     }
 
     /** Returns the entry that the applier is running, or null. */
@@ -211,10 +270,15 @@ public final class ApplyGate {
     public void observe(long now) {
         Entry entry = running.get();
         long index = entry == null || entry.kind() != EntryKind.COMMAND ? 0 : entry.index();
-        if (index != observed) {
+        if (index != observed || batches != observedBatch) {
             observed = index;
+            observedBatch = batches;
+            slow = 0;
             observedAt = now;
-        } else if (index != 0 && now - observedAt >= SLOW_NANOS) {
+        }
+        blocking = now - observedAt >= BLOCKING_NANOS ? index : 0;
+        if (index != 0 && now - observedAt >= Math.min(SLOW_NANOS, limitNanos / 2)) {
+            overdueAt = observedAt + limitNanos - Math.min(MARGIN_NANOS, limitNanos / 10);
             slow = index;
             attention.run();
         }
@@ -244,9 +308,11 @@ public final class ApplyGate {
         long first = entries.getFirst().index();
         Stop known = stop;
         long limit = known == null ? Long.MAX_VALUE : known.entry.index();
-        for (long index : promises.subMap(first, first + entries.size()).keySet()) {
-            if (isPromised(entries.get((int) (index - first)).id()) && !isVoided(index)) {
-                limit = Math.min(limit, index);
+        if (!promises.isEmpty() || !announced.isEmpty()) {
+            for (Entry entry : entries) {
+                if (isPromised(entry.id()) && !isVoided(entry.index())) {
+                    limit = Math.min(limit, entry.index());
+                }
             }
         }
         return isDirty() ? 0 : Math.clamp(limit - first, 0, entries.size());
@@ -265,7 +331,11 @@ public final class ApplyGate {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // It has one writer.
     synchronized void beginBatch() {
+        batches++;
+        slow = 0;
+        blocking = 0;
         applier = Thread.currentThread();
     }
 
@@ -290,12 +360,28 @@ public final class ApplyGate {
      * @throws WriteFailedException if a write of the batch has been promised meanwhile
      */
     synchronized void endBatch(List<Entry> batch, boolean replica) {
+        if (replica && noted.index() != 0 && noted.index() <= batch.getLast().index()) {
+            withdrawNote();
+        }
         int admitted = admitted(batch);
         if (admitted < batch.size()) {
             throw new WriteFailedException(batch.get(admitted).index(), "the write was given up", null, null);
         }
         leave();
         onVisible(replica ? batch.getLast().index() : 0);
+        if (!announced.isEmpty()) {
+            announced.headMap(batch.getLast().index(), true).clear();
+        }
+    }
+
+    private void withdrawNote() {
+        try {
+            eraseNote.run();
+            noted = EntryId.ZERO;
+        } catch (UncheckedIOException e) {
+            // The note stays on the disk, so it must stay true.
+            promise(noted);
+        }
     }
 
     private void leave() {

@@ -37,6 +37,10 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
             this.waiters = waiters;
         }
 
+        public long lastIndex() {
+            return entries.getLast().index();
+        }
+
         Entries slice(int from, int to) {
             return new Entries(group, state, entries.subList(from, to), Arrays.copyOfRange(waiters, from, to));
         }
@@ -62,7 +66,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A request to go on with a group that a failed write has stopped, as far as its gate allows. */
+    /** A request to go on with a group that a failed write or a repair has stopped, as far as it may. */
     public static final class Resume extends ApplyTask {
         /** A stored snapshot to restore first, or null. */
         final @Nullable SnapshotMark mark;
@@ -99,8 +103,16 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
     public static final class Restore extends ApplyTask {
         final SnapshotMark mark;
 
+        /** Entries that the snapshot includes, whose callers must still be told. */
+        final List<Entries> skipped;
+
         public Restore(int group, GroupStateMachine state, SnapshotMark mark) {
+            this(group, state, mark, List.of());
+        }
+
+        public Restore(int group, GroupStateMachine state, SnapshotMark mark, List<Entries> skipped) {
             super(group, state);
+            this.skipped = skipped;
             this.mark = mark;
         }
     }

@@ -156,7 +156,7 @@ final class Captures {
         long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
         long applied = open.task.state.applied();
         long index = open.capture.index();
-        boolean stored = newest == applied && !scheduler.isForced(group);
+        boolean stored = newest == applied;
         busy = busy
                 || (!(stored && index == Capture.CURRENT)
                         && open.task.state.turn().mustWait());

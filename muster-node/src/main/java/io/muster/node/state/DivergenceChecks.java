@@ -10,14 +10,9 @@ import java.util.TreeMap;
 final class DivergenceChecks {
     static final long TICK_NANOS = 1_000_000_000L;
 
-    private final SnapshotScheduler snapshots;
     private final Map<Integer, DivergenceDetector> detectors = new TreeMap<>();
     private boolean ticking;
     private long tickedAt;
-
-    DivergenceChecks(SnapshotScheduler snapshots) {
-        this.snapshots = snapshots;
-    }
 
     /**
      * Passes a task to its group's divergence detector, which compares the states of the replicas. A peer's message is
@@ -31,11 +26,12 @@ final class DivergenceChecks {
         }
         if (task instanceof ApplyTask.Forget) {
             detectors.remove(task.group);
+            detector.onReplaced(Long.MAX_VALUE);
         } else if (task instanceof ApplyTask.FromPeer message) {
             if (message.payload == null) {
                 detector.onConnected(message.peer);
-            } else if (detector.onMessage(message.peer, message.payload)) {
-                snapshots.force(task.group);
+            } else {
+                detector.onMessage(message.peer, message.payload);
             }
         } else {
             detectors.putIfAbsent(task.group, detector);
@@ -50,11 +46,7 @@ final class DivergenceChecks {
         if (!ticking || now - tickedAt >= TICK_NANOS) {
             ticking = true;
             tickedAt = now;
-            detectors.forEach((group, detector) -> {
-                if (detector.tick(detectors.size())) {
-                    snapshots.force(group);
-                }
-            });
+            detectors.values().forEach(detector -> detector.tick(detectors.size()));
         }
     }
 }

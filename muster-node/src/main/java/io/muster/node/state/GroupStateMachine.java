@@ -14,10 +14,11 @@ import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NoticeHub;
+import io.muster.node.standing.PeerStandings;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
-import io.muster.raft.Invariant;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.LocalRelease;
@@ -42,6 +43,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     private final StateLock lock = new StateLock();
     private final SnapshotTurn turn = new SnapshotTurn();
+    private final PeerStandings peers = new PeerStandings(this::isOnStandby);
     private final String group;
     private final CommandHandler handler;
     private final StateLoader loader;
@@ -93,6 +95,23 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     public SnapshotTurn turn() {
         return turn;
+    }
+
+    /** Returns what this node can do for the group now. Thread-safe. */
+    public ReplicaStanding standing() {
+        return new ReplicaStanding(kind(), detector == null ? ReplicaStanding.Verdict.SOUND : detector.verdict());
+    }
+
+    ReplicaStanding.Kind kind() {
+        if (isDiverged()) {
+            return ReplicaStanding.Kind.DIFFERING;
+        }
+        ReplicaStanding.Kind stopped = gate == null ? null : gate.standing();
+        return stopped != null ? stopped : turn.isAway() ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
+    }
+
+    public PeerStandings peers() {
+        return peers;
     }
 
     RestoredRange restored() {
@@ -153,6 +172,9 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                     gate.endBatch(entries.subList(from, to), state.releases().isReplica());
                 }
                 endBatch(entries.get(from), entries.get(to - 1));
+                if (detector != null) {
+                    detector.onBatchApplied();
+                }
                 publish();
             } catch (RuntimeException | Error e) {
                 if (gate != null && e instanceof WriteFailedException failure) {
@@ -193,7 +215,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Returns whether the handler holds a part of a failed write, so that it must not be read or saved. */
-    public boolean isDirty() {
+    boolean isDirty() {
         return gate != null && gate.isDirty();
     }
 
@@ -216,6 +238,12 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             gate.onClean(state.applied(), state.releases().isReplica());
         }
         publish();
+    }
+
+    void onReplaced(long index) {
+        if (detector != null) {
+            detector.onReplaced(index);
+        }
     }
 
     /** Called under the exclusive lock after each entry. */
@@ -320,6 +348,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             last = mark.last();
             members = mark.members();
             replace(restored);
+            onReplaced(applied);
         } catch (IOException | RuntimeException | Error e) {
             unusableReason = e.toString();
             throw e;
@@ -449,13 +478,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return detector;
     }
 
-    /** Returns whether this replica compares state hashes with its peers to detect divergence. */
-    public boolean isCompared() {
-        return detector != null;
-    }
-
-    /** Returns whether this replica's state differs from that of most replicas and has not been repaired yet. */
-    public boolean isDiverged() {
+    boolean isDiverged() {
         return detector != null && detector.isQuarantined();
     }
 
@@ -467,29 +490,6 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     @Override
     public long lastIndex() {
         return last.index();
-    }
-
-    @Override
-    public void reinstall(InputStream snapshot, List<Entry> later) throws IOException {
-        LockedSection section = LockedSection.enter();
-        lock.lockWrite();
-        try {
-            ReplicatedState repaired = loader.load(mark(), snapshot);
-            StateReplay.apply(repaired, handler, later);
-            Invariant.check(
-                    repaired.applied() == last.index(),
-                    "S5",
-                    () -> "the repair of group " + group + " ended at " + repaired.applied() + ", not at " + last);
-            digest = new Digest(repaired.applied(), repaired.digest());
-            replace(repaired);
-        } catch (IOException | RuntimeException | Error e) {
-            unusableReason = e.toString();
-            throw e;
-        } finally {
-            lock.unlockWrite();
-            section.leave();
-        }
-        notices.reset(applied);
     }
 
     String group() {

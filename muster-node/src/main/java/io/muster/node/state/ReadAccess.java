@@ -33,7 +33,8 @@ public final class ReadAccess {
     }
 
     private static void lock(GroupStateMachine state, long nanos) throws InterruptedException {
-        if (!state.lock().lockRead(nanos)) {
+        // A simulation runs one thread at a time, so the lock cannot become free while this one waits.
+        if (!state.lock().lockRead(state.notices().environment().hasSystemThreads() ? nanos : 0)) {
             String why = nanos > 0
                     ? "a command is being applied and does not end"
                     : "its time ran out before the query could begin";

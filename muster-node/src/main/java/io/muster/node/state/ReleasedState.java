@@ -6,6 +6,7 @@ import io.muster.apply.ReplicatedState;
 import io.muster.node.call.WriteGate;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NoticeHub;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -112,9 +113,28 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return stored.index() <= 1;
     }
 
-    /** Returns whether a state is on standby. */
-    public static boolean isStandby(GroupStateMachine state) {
-        return state instanceof ReleasedState released && !released.view.replica();
+    /** A standby compares nothing, and its snapshot may have come from a replica whose state is now in dispute. */
+    @Override
+    public ReplicaStanding standing() {
+        ReplicaStanding own = super.standing();
+        if (view.replica()) {
+            return own;
+        }
+        boolean doubted =
+                own.verdict() == ReplicaStanding.Verdict.SOUND && peers().hasDisputedReplica(release.nanoTime());
+        return new ReplicaStanding(
+                ReplicaStanding.Kind.STANDBY, doubted ? ReplicaStanding.Verdict.DISPUTED : own.verdict());
+    }
+
+    @Override
+    public boolean isOnStandby(long member) {
+        ReleaseLedger ledger = view.ledger();
+        return ledger.active() != 0 && ledger.releaseOf(member) != ledger.active();
+    }
+
+    /** Returns whether a switch is under way. */
+    public boolean isSwitching() {
+        return view.ledger().pending() != null;
     }
 
     ReleaseTracker tracker() {
@@ -159,6 +179,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
             if (detector != null) {
                 detector.onRestored(state().logMillis());
             }
+            onReplaced(opened);
         }
     }
 

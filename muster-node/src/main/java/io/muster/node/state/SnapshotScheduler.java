@@ -191,10 +191,7 @@ public final class SnapshotScheduler {
         }
     }
 
-    /**
-     * Makes a group take a snapshot as soon as possible. Called after a replica's state differed from the majority's
-     * and was replaced with a correct copy. The stored snapshot may still contain the wrong state.
-     */
+    /** Makes a group take a snapshot as soon as possible. */
     void force(int group) {
         Due due = groups.get(group);
         if (due != null) {
@@ -309,14 +306,6 @@ public final class SnapshotScheduler {
     /** Returns the progress of a group's latest snapshot. {@link #reserve} must have been called for the group. */
     SnapshotProgress progress(int group) {
         return reserved(group).progress;
-    }
-
-    /**
-     * Returns whether the group needs a new snapshot because its state differed from the other replicas and has been
-     * repaired. The stored snapshot was taken before the repair and may contain the wrong state.
-     */
-    boolean isForced(int group) {
-        return reserved(group).forced;
     }
 
     /**

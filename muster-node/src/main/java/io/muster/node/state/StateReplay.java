@@ -8,7 +8,7 @@ import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
 import java.util.List;
 
-/** Applies entries again to a state that is not published yet, for a repair or a rebuild. */
+/** Applies entries again to a state that is not published yet, for a rebuild. */
 final class StateReplay {
 
     private static final int BATCH_ENTRIES = 1024;

@@ -3,6 +3,7 @@ package io.muster.node.state;
 import io.muster.ClusterStatus.Phase;
 import io.muster.NotReadyException;
 import io.muster.apply.Applied;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -30,6 +31,11 @@ public final class WitnessState extends GroupStateMachine {
 
     public WitnessState(String group) {
         super(group, CommandHandler.NONE);
+    }
+
+    @Override
+    ReplicaStanding.Kind kind() {
+        return ReplicaStanding.Kind.WITNESS;
     }
 
     @Override

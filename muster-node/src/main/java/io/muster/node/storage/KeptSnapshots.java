@@ -1,9 +1,9 @@
 package io.muster.node.storage;
 
-import io.muster.log.AtomicFiles;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
+import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.node.backup.format.BackupFormat;
 import io.muster.node.backup.format.BackupKeys;
@@ -96,13 +96,18 @@ public final class KeptSnapshots {
                     "the disk is full, or " + DIRECTORY + "/ has " + PER_GROUP_MAX + " copies of the group");
         }
         String description = values.substring(0, Math.min(values.length(), DESCRIPTION_MAX));
-        AtomicFiles.replace(files, path, TEMPORARY, 0, file -> BackupFormat.write(
-                    appending(file),
-                    clock.instant(),
-                    node,
-                    List.of(new Backup.Part(name, group, last.index(), last.term(), bytes)),
-                    new BackupOptions(description, 0, BackupKeys.NONE),
-                    (part, out) -> snapshot.transferTo(out)));
+        AtomicFiles.replace(
+                files,
+                path,
+                TEMPORARY,
+                0,
+                file -> BackupFormat.write(
+                        appending(file),
+                        clock.instant(),
+                        node,
+                        List.of(new Backup.Part(name, group, last.index(), last.term(), bytes)),
+                        new BackupOptions(description, 0, BackupKeys.NONE),
+                        (part, out) -> snapshot.transferTo(out)));
         kept.put(path, description);
     }
 

@@ -1,9 +1,9 @@
 package io.muster.node.storage;
 
-import io.muster.log.AtomicFiles;
 import io.muster.DeploymentRejectedException;
 import io.muster.Outcome;
 import io.muster.StorageException;
+import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
 import io.muster.log.NoSpaceException;

@@ -1,32 +1,25 @@
 package io.muster.node.voiding;
 
-import io.muster.Host;
-import io.muster.Requests;
 import io.muster.ServiceException;
 import io.muster.codec.Unpacker;
 import io.muster.log.LogDevice;
-import io.muster.node.env.EventHub;
-import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
-import io.muster.node.loop.NodeLoop;
-import io.muster.node.peer.NodePorts;
+import io.muster.node.groups.NodeAccess;
+import io.muster.node.resync.Resync;
 import io.muster.node.state.ApplyGate;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
-import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.Repeater;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,23 +31,7 @@ public final class FailedWrites implements ApplyGate.Recovery {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final Duration RETRY = Duration.ofMillis(250);
 
-    /**
-     * The parts of the node that a recovery uses.
-     *
-     * @param halt halts the node
-     */
-    public record Node(
-            NodePorts ports,
-            NodeLoop loop,
-            Requests requests,
-            Host host,
-            SnapshotStore snapshots,
-            EventHub events,
-            NodeHealth health,
-            InstantSource clock,
-            Consumer<Throwable> halt) {}
-
-    private final Node node;
+    private final NodeAccess node;
     private final LogDevice files;
     private final PromiseFile promises;
     private final long startedMillis;
@@ -62,33 +39,27 @@ public final class FailedWrites implements ApplyGate.Recovery {
     private volatile @Nullable GroupTable table;
 
     /** Reads the promises in the data directory. */
-    public FailedWrites(Node node, LogDevice files) {
+    public FailedWrites(NodeAccess node, LogDevice files) {
         this.node = node;
         this.files = files;
         this.promises = new PromiseFile(files);
-        this.startedMillis = node.clock.millis();
+        this.startedMillis = node.environment().clock().millis();
     }
 
     /** Begins to answer the requests of other nodes. Must be called before the node's threads start. */
     public void serve(GroupTable groups) {
         table = groups;
-        node.requests.serve(VoidRequests.TOPIC, request -> {
+        node.requests().serve(Resync.TOPIC, request -> {
             Unpacker in = new Unpacker(request);
-            GuardedGroup group = find(in.string());
-            return group == null
-                    ? CompletableFuture.completedFuture(new Standing(Standing.Kind.BEHIND, 0).encode())
-                    : VoidRequests.answer(group, in, this);
+            String name = in.string();
+            return VoidRequests.answer(new GroupAccess(groups.require(name), node), find(name), in, this);
         });
     }
 
     private @Nullable GuardedGroup find(String name) {
         LocalGroup local = Objects.requireNonNull(table).all().get(name);
         ApplyGate gate = local == null ? null : local.state().gate();
-        return local == null || gate == null ? null : new GuardedGroup(local, gate, node, promises);
-    }
-
-    long startedMillis() {
-        return startedMillis;
+        return local == null || gate == null ? null : new GuardedGroup(local, node, gate, promises, startedMillis);
     }
 
     @Override
@@ -97,10 +68,10 @@ public final class FailedWrites implements ApplyGate.Recovery {
             if (note.promised()) {
                 gate.promise(note.write());
             } else {
-                gate.failedBefore(note.write());
+                gate.onNoted(note.write(), () -> promises.eraseFailure(id));
             }
         }
-        if (ReplayMarker.isNeeded() && node.ports.peerAdmission().hasStorage()) {
+        if (ReplayMarker.isNeeded() && node.ports().peerAdmission().hasStorage()) {
             gate.markWith(new ReplayMarker(files, id));
         }
         return () -> attend(group, gate);
@@ -154,11 +125,11 @@ public final class FailedWrites implements ApplyGate.Recovery {
         Task(String name, ApplyGate gate) {
             this.name = name;
             this.gate = gate;
-            this.repeater = node.host.system().repeater("muster-void-" + name);
+            this.repeater = node.host().system().repeater("muster-void-" + name);
         }
 
         Optional<Duration> run() {
-            if (node.health.failure() != null || node.health.isStopping()) {
+            if (node.hasEnded() || node.health().isStopping()) {
                 return Optional.empty();
             }
             try {
@@ -173,6 +144,7 @@ public final class FailedWrites implements ApplyGate.Recovery {
             StopRecovery current = recovery;
             if (current == null || !current.isCurrent()) {
                 gate.unready(null);
+                gate.overtaken(false);
                 ApplyGate.Stop stop;
                 Entry entry;
                 synchronized (FailedWrites.this) {

@@ -5,6 +5,7 @@ import io.muster.apply.VoidEntry;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.Entry;
+import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
@@ -35,6 +36,7 @@ final class LogScan {
     private long next;
     private long term;
     private long configuration;
+    private final long committed;
 
     /**
      * Prepares to read the entries that the group has not applied.
@@ -45,6 +47,7 @@ final class LogScan {
         this.group = group;
         this.state = group.state();
         this.write = write;
+        this.committed = group.local().status().commit();
         this.next = Math.min(applied + 1, write);
         if (members.size() > 0) {
             addHolders(members);
@@ -121,19 +124,30 @@ final class LogScan {
         return term == currentTerm;
     }
 
-    /** Returns the index of the last entry that has been read. */
-    long position() {
-        return next - 1;
+    /** Returns whether every entry has been read that was committed when this scan began. */
+    boolean hasCaughtUp() {
+        return next > committed;
+    }
+
+    /** Returns the last entry that has been read. */
+    EntryId position() {
+        return new EntryId(next - 1, term);
     }
 
     /** Returns whether the configuration at an index is among the entries read, or precedes them and the write. */
     boolean knowsConfiguration(long index) {
-        return index == configuration || (configuration == 0 && index < write && index <= position());
+        return index == configuration || (configuration == 0 && index < write && index < next);
     }
 
     /** Returns each member that has held the state since the write. */
     Collection<MemberInfo> holders() {
         return List.copyOf(holders.values());
+    }
+
+    /** Returns the id of the data directory with which this node was a member at the write, or 0. */
+    long ownDirectoryId() {
+        MemberInfo own = holders.get(group.node().config().node().id());
+        return own == null ? 0 : own.directoryId();
     }
 
     /** Returns the write and the later ones that the leader would refuse now. */

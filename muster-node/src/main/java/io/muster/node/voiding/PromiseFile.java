@@ -1,8 +1,8 @@
 package io.muster.node.voiding;
 
-import io.muster.log.AtomicFiles;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
+import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
 import io.muster.raft.EntryId;
@@ -18,15 +18,15 @@ import java.util.zip.CRC32C;
 /**
  * The file in which a node keeps its promises, and the write at which each group has failed.
  *
- * <p>A failure tells the next process that this one did not apply the write, although the write is in the log. It holds
- * only until that process tries the write again, so it is erased when the file is opened. The file is a checksum
+ * <p>A failure tells the next process that this one did not apply the write, although the write is in the log. It is
+ * erased before the write becomes visible. The file is a checksum
  * followed by MessagePack values: group, index, term and a flag for each note. Thread-safe.
  */
 final class PromiseFile {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String NAME = "promises";
-    
+
     private static final int BYTES_MAX = 16 << 20;
 
     /** A write that this node has promised never to run, or else one at which it has failed. */
@@ -42,12 +42,6 @@ final class PromiseFile {
             read();
         }
         stored = List.copyOf(found);
-        try {
-            store(found.stream().filter(Note::promised).toList());
-        } catch (UncheckedIOException e) {
-            // The failures stay on the disk, so their writes must not run.
-            found.replaceAll(each -> new Note(each.group, each.write, true));
-        }
     }
 
     private void read() {
@@ -90,7 +84,7 @@ final class PromiseFile {
         }
     }
 
-    /** Erases the failure of a group, because that write may run again. */
+    /** Erases the failure of a group, because that write is about to become visible. */
     synchronized void eraseFailure(int group) {
         store(stored.stream()
                 .filter(each -> each.group != group || each.promised)
@@ -109,7 +103,11 @@ final class PromiseFile {
             out.integer(each.promised ? 1 : 0);
         }
         byte[] content = out.toByteArray();
-        AtomicFiles.replace(files, NAME, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)), ByteBuffer.wrap(content));
+        AtomicFiles.replace(
+                files,
+                NAME,
+                ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content, 0)),
+                ByteBuffer.wrap(content));
         stored = notes;
     }
 }

@@ -72,11 +72,14 @@ final class Rebuilder {
                 && index < usableBelow
                 && index <= group.state().applied()) {
             StateRebuild begun = new StateRebuild(
-                    group.id(), group.state(), group.gate(), group.node().loop().applier(group.id()));
+                    group.id(),
+                    group.state(),
+                    group.gate(),
+                    group.access().loop().applier(group.id()));
             rebuild = begun;
             from = index + 1;
             next = from;
-            track(begun.load(group.node().snapshots(), mark), wake);
+            track(begun.load(group.access().snapshots(), mark), wake);
         }
     }
 

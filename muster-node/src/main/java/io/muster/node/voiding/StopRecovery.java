@@ -4,21 +4,24 @@ import io.muster.ApplyHaltedException;
 import io.muster.ClusterEvent;
 import io.muster.apply.Envelope;
 import io.muster.apply.VoidDecision;
+import io.muster.apply.VoidEntry;
 import io.muster.apply.WriteFailedException;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.loop.VoidProposer;
+import io.muster.node.resync.Resync;
+import io.muster.node.standing.PeerStandings;
 import io.muster.node.state.ApplyGate;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
+import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.raft.Status;
-import io.muster.wire.NodeKey;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +33,7 @@ final class StopRecovery {
     static final String CODE = "MUSTER-0403";
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long UNREADY_NANOS = Duration.ofSeconds(2).toNanos();
+
     private static final long ALERT_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long RETURN_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(5).toNanos();
@@ -42,19 +45,16 @@ final class StopRecovery {
     private final ApplyGate.@Nullable Stop stop;
     private final @Nullable VoidDecision missed;
     private final String detail;
+    private final boolean endless;
     private final Runnable wake;
     private final long since;
     private final LogScan scan;
     private final Rebuilder rebuilder;
-    private final StateFetch fetch;
+    private final Resync resync;
+    private final Agreement agreement;
 
-    private @Nullable Survey survey;
-    private @Nullable Survey answered;
-    private boolean collectsPromises;
-    private long surveyedConfiguration;
-    private long promisedConfiguration;
-    private long surveyAt;
-    private @Nullable VoidProposal proposal;
+    // Reads the log again once the write is among the repeated ones, to find its repetitions.
+    private @Nullable LogScan repeats;
     private @Nullable VoidDecision decision;
     private long restoring;
     private long endsAt;
@@ -66,18 +66,18 @@ final class StopRecovery {
      * @param stop why the group has stopped at the entry, or null if the entry is still running
      */
     StopRecovery(GuardedGroup group, Entry entry, ApplyGate.@Nullable Stop stop, Runnable wake) {
-        // The end of this stop may let the write run at which the group failed before.
-        group.promises().eraseFailure(group.id());
+
         this.group = group;
         this.entry = entry;
         this.stop = stop;
         this.wake = wake;
         this.since = stop == null ? group.now() : stop.since();
-        this.surveyAt = since;
+
         this.endsAt = since;
         WriteFailedException failure = stop == null ? null : stop.failure();
         this.missed = failure == null ? null : failure.missed();
         boolean explained = failure != null && (failure.getCause() != null || missed != null);
+        this.endless = stop == null || (failure != null && !explained);
         this.detail = failure != null && explained ? failure.detail() : group.describe(entry) + symptom(stop);
         this.scan = stop == null
                 ? new LogScan(
@@ -87,11 +87,14 @@ final class StopRecovery {
                         group.local().status().membership().encode())
                 : new LogScan(group, entry.index(), stop.applied(), stop.members());
         this.rebuilder = new Rebuilder(group);
-        this.fetch = new StateFetch(group);
+        this.resync = new Resync(group);
+        this.agreement = new Agreement(group, entry.id(), millis(), scan, wake);
         if (failure != null) {
-            group.node().ports().metrics().stopped();
+            group.node().metrics().stopped();
             LOG.log(Level.ERROR, headline(), failure.getCause());
-            recordFailure();
+        }
+        if (missed == null && (failure != null || stop == null)) {
+            store("failed", () -> group.noteFailure(entry.id()));
         }
     }
 
@@ -102,20 +105,18 @@ final class StopRecovery {
         WriteFailedException failure = stop.failure();
         return failure != null && failure.detail().equals(ApplyGate.ENDED_PROCESSES)
                 ? " has ended two processes, whose JVM exits when its heap is full"
-                : " was given up";
+                : failure == null ? " was given up" : " did not return, and was given up";
     }
 
     private String headline() {
         return CODE + " group " + group.name() + " has stopped at index " + entry.index() + ": " + detail;
     }
 
-    private void recordFailure() {
+    private static void store(String what, Runnable record) {
         try {
-            if (missed == null && group.gate().wasNeverVisible(entry.id())) {
-                group.promises().add(new PromiseFile.Note(group.id(), entry.id(), false), group.snapshotIndex());
-            }
+            record.run();
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 cannot record the failed write: " + e.getMessage());
+            LOG.log(Level.WARNING, "MUSTER-0202 cannot record the " + what + " write: " + e.getMessage());
         }
     }
 
@@ -143,37 +144,29 @@ final class StopRecovery {
         }
         long pause = Math.clamp((group.now() - since) / 8, PAUSE_NANOS_MIN, PAUSE_NANOS_MAX);
         if (decision == null || rebuilder.hasFailed()) {
-            survey(pause);
+            agreement.step(pause);
         }
-        List<String> donors = donors();
-        if (!donors.isEmpty() && decision == null) {
-            handOver(donors);
-        }
+        List<Long> donors = donors();
+        group.gate().overtaken(!donors.isEmpty());
         if (stop == null) {
+            giveUpIfOverdue(!donors.isEmpty());
             awaitReturn(decision != null || !donors.isEmpty());
         } else {
             takeState(donors);
         }
-        if (decision == null
-                && donors.isEmpty()
-                && restoring == 0
-                && group.leads()
-                && (forced || promisedConfiguration != 0)) {
-            propose(forced);
+        if (decision == null && donors.isEmpty() && restoring == 0 && agreement.isInCharge()) {
+            propose(forced ? new Agreement.Terms(0, List.of()) : agreement.reached(), forced);
         }
         report();
-        return Duration.ofNanos(pause);
+        long left = group.gate().nanosLeft();
+        return Duration.ofNanos(left > 0 ? Math.min(pause, left) : pause);
     }
 
     private void accept(VoidDecision found) {
         if (missed == null) {
             recordRepeat(found.content().reason());
-            try {
-                // After a restart, the write must not run before the entry that voids it has been read.
-                group.promise(entry.id());
-            } catch (UncheckedIOException e) {
-                LOG.log(Level.WARNING, "MUSTER-0202 cannot record the voided write: " + e.getMessage());
-            }
+            // After a restart, the write must not run before the entry that voids it has been read.
+            store("voided", () -> group.promise(entry.id()));
         }
         decision = found;
         group.gate().decide(found);
@@ -188,7 +181,9 @@ final class StopRecovery {
 
     private void recordRepeat(String reason) {
         if (!group.gate().isReplayed(entry.id())) {
-            group.gate().repeats().record(entry, reason, group.node().clock().millis() - millis());
+            group.gate()
+                    .repeats()
+                    .record(entry, reason, group.access().environment().clock().millis() - millis(), endless);
         }
     }
 
@@ -196,59 +191,23 @@ final class StopRecovery {
         return entry.kind() == EntryKind.COMMAND ? Envelope.millis(entry.payload()) : 0;
     }
 
-    private void survey(long pause) {
-        Survey current = survey;
-        if (current != null && current.isDone()) {
-            answered = current;
-            survey = null;
-            surveyAt = group.now() + pause;
-            if (collectsPromises) {
-                promisedConfiguration = current.isUnanimous(Standing.Kind.PROMISED) ? surveyedConfiguration : 0;
-            } else if (group.leads()
-                    && stop != null
-                    && promisedConfiguration != surveyedConfiguration
-                    && current.isUnanimous(Standing.Kind.FAILED, Standing.Kind.PROMISED)) {
-                ask(VoidRequests.Step.PROMISE);
-            }
-        } else if (current == null && group.now() - surveyAt >= 0) {
-            ask(VoidRequests.Step.ASK);
-        }
-    }
-
-    private void ask(VoidRequests.Step step) {
-        long configuration = group.local().status().membershipIndex();
-        surveyedConfiguration = scan.knowsConfiguration(configuration) ? configuration : 0;
-        collectsPromises = step == VoidRequests.Step.PROMISE;
-        survey = new Survey(group, scan.holders(), step, entry.id(), millis()).then(wake);
-    }
-
     /** Returns the other members whose state this replica needs. */
-    private List<String> donors() {
-        if (decision != null && !rebuilder.hasFailed()) {
-            return List.of();
+    private List<Long> donors() {
+        if (decision == null) {
+            return agreement.with(WriteState.Kind.APPLIED);
         }
-        Standing.Kind[] kinds = decision == null
-                ? new Standing.Kind[] {Standing.Kind.APPLIED}
-                : new Standing.Kind[] {Standing.Kind.APPLIED, Standing.Kind.VOIDED};
-        return Stream.of(survey, answered)
-                .filter(Objects::nonNull)
-                .flatMap(each -> each.with(kinds).stream())
-                .filter(id -> NodeKey.of(id) != group.self())
-                .distinct()
-                .toList();
+        return rebuilder.hasFailed() ? agreement.with(WriteState.Kind.APPLIED, WriteState.Kind.VOIDED) : List.of();
     }
 
-    /** Lets a replica lead that can answer the callers. */
-    private void handOver(List<String> donors) {
-        Status status = group.local().status();
-        if (group.leads() && status.successor() == 0) {
-            donors.stream()
-                    .map(NodeKey::of)
-                    .filter(status.membership().electorate()::contains)
-                    .filter(group.node().ports().peerAdmission().peerRegistry()::mayLead)
-                    .findFirst()
-                    .ifPresent(key -> group.onLoop(() -> group.local().transferTo(key)));
+    /** Gives up a write that has run too long, unless this node may have answered it and no other has its effect. */
+    private void giveUpIfOverdue(boolean appliedElsewhere) {
+        if (group.gate().nanosLeft() <= 0 && (appliedElsewhere || isCertain())) {
+            store("overdue", () -> group.promise(entry.id()));
         }
+    }
+
+    private boolean isCertain() {
+        return group.isCertain(entry.id(), millis(), scan.ownDirectoryId());
     }
 
     /** Interrupts a write that was given up. If it goes on, only a restart frees the applier. */
@@ -262,12 +221,12 @@ final class StopRecovery {
     }
 
     private void halt(String why) {
-        group.node()
+        group.access()
                 .halt()
                 .accept(new ApplyHaltedException(entry.index(), detail + ", and " + why + ". Restart this node", null));
     }
 
-    private void takeState(List<String> donors) {
+    private void takeState(List<Long> donors) {
         long least = decision == null ? entry.index() : decision.at().index();
         SnapshotMark newest = group.newestSnapshot();
         long index = newest == null ? 0 : newest.last().index();
@@ -290,37 +249,47 @@ final class StopRecovery {
         } else if (!donors.isEmpty()
                 && (decision != null || scan.hasReached(group.local().status().term()))) {
             // Until the scan is that far, the donor may be a member that was absent when the write was voided.
-            fetch.step(donors, least, wake);
+            resync.step(donors, least, wake);
         }
     }
 
-    private void propose(boolean forced) {
-        String reason = forced ? detail + "; an operator has voided it" : detail;
-        if (proposal == null) {
-            recordRepeat(reason);
-            proposal = new VoidProposal(group, scan.again());
+    private void propose(Agreement.@Nullable Terms terms, boolean forced) {
+        if (terms == null) {
+            return;
         }
-        proposal.step(reason + " at index " + entry.index(), forced ? 0 : promisedConfiguration, wake);
+        String reason = forced ? detail + "; an operator has voided it" : detail;
+        if (repeats == null) {
+            recordRepeat(reason);
+            repeats = scan.again();
+        }
+        repeats.step(wake);
+        Status status = group.local().status();
+        if (repeats.decision() == null && repeats.hasReached(status.term()) && repeats.hasCaughtUp()) {
+            Payload envelope = Payload.wrap(
+                    Envelope.voiding(new VoidEntry(repeats.withRepeats(), reason + " at index " + entry.index())));
+            VoidRequests.propose(
+                    group,
+                    new VoidProposer.Proposal(
+                            entry.id(), envelope, repeats.position(), terms.configuration(), terms.excused()));
+        }
     }
 
     private void report() {
         long lasted = group.now() - since;
-        if (lasted < UNREADY_NANOS && stop != null) {
+        if (lasted < PeerStandings.GRACE.toNanos() && stop != null) {
             return;
         }
         String text = headline() + ". " + outlook();
+        group.gate().unready(text);
         if (stop == null) {
-            // The write may only be slow, and other checks decide when that makes the node unready.
             group.gate().warn(text, Duration.ofSeconds(1));
-        } else {
-            group.gate().unready(text);
         }
         if (!alerted && lasted >= ALERT_NANOS) {
             alerted = true;
             LOG.log(Level.ERROR, text);
             if (stop != null) {
-                String self = group.node().ports().config().node().id();
-                group.node()
+                String self = group.node().config().node().id();
+                group.access()
                         .events()
                         .publish(new ClusterEvent.ApplyHalted(
                                 group.name(), group.local().status().term(), self, text));
@@ -333,20 +302,25 @@ final class StopRecovery {
             return "The write is voided, but the state cannot be rebuilt: " + rebuilder.problem()
                     + ". Unless another replica has it, restart this node with the cause removed";
         }
-        if (!donors().isEmpty() && stop != null) {
-            return "It takes the state of " + donors().getFirst();
+        List<Long> donors = donors();
+        if (!donors.isEmpty() && stop != null) {
+            return donors.stream().allMatch(key -> group.standingOf(key).isDisputed())
+                    ? "It needs the state of " + group.names(donors) + ". " + DivergenceDetector.remedy(group.name())
+                    : "It takes the state of " + String.join(" or ", group.names(donors));
         }
         if (decision != null) {
             return "The write is voided, and the state is being rebuilt";
         }
-        String obstacles = answered == null ? "" : answered.obstacles();
-        if (obstacles.isEmpty() && stop != null) {
-            return "The leader will void the write";
+        String command = "run: muster void --group " + group.name() + " --index " + entry.index();
+        boolean patient = group.gate().nanosLeft() > 0 && !group.gate().isPromised(entry.id()) && isCertain();
+        if (stop == null && patient) {
+            return "It is voided unless it returns on a replica within muster.apply.timeout. To end it now, " + command;
         }
-        return (stop == null
-                        ? "To end it"
-                        : "The write may have been answered: " + obstacles
-                                + ". Start the missing members, or restart with the cause removed. To drop the write")
-                + ", run: muster void --group " + group.name() + " --index " + entry.index();
+        String obstacles = agreement.obstacles();
+        return obstacles.isEmpty()
+                ? "The leader will void the write"
+                : "The write may have been answered: " + obstacles
+                        + ". Start the missing members, or restart with the cause removed. To drop the write, "
+                        + command;
     }
 }

@@ -2,7 +2,6 @@ package io.muster.node.voiding;
 
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.EntryId;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -10,12 +9,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** One request to each of a group's members about a write, and their answers. */
 final class Survey {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final Map<String, CompletableFuture<byte[]>> answers = new TreeMap<>();
 
@@ -23,10 +22,21 @@ final class Survey {
      * Sends the requests.
      *
      * @param millis the time of the write in the log, or 0 if it is not known
+     * @param down the members that count as absent without being asked
      */
-    Survey(GuardedGroup group, Collection<MemberInfo> members, VoidRequests.Step step, EntryId write, long millis) {
+    Survey(
+            GuardedGroup group,
+            Collection<MemberInfo> members,
+            VoidRequests.Step step,
+            EntryId write,
+            long millis,
+            Predicate<MemberInfo> down) {
         for (MemberInfo member : members) {
-            answers.put(member.id(), VoidRequests.send(group, member, step, write, millis, TIMEOUT));
+            answers.put(
+                    member.id(),
+                    down.test(member)
+                            ? CompletableFuture.failedFuture(new TimeoutException())
+                            : VoidRequests.send(group, member, step, write, millis));
         }
     }
 
@@ -47,25 +57,26 @@ final class Survey {
     }
 
     /** Returns the members that have given one of the answers so far. */
-    List<String> with(Standing.Kind... kinds) {
+    List<String> with(WriteState.Kind... kinds) {
         return answers.keySet().stream()
                 .filter(id -> Objects.requireNonNull(answers.get(id)).isDone()
                         && List.of(kinds).contains(of(id).kind()))
                 .toList();
     }
 
-    boolean isUnanimous(Standing.Kind... kinds) {
-        return with(kinds).size() == answers.size();
+    /** Returns whether all members but {@code excused} absent ones have given one of the answers. */
+    boolean isUnanimous(int excused, WriteState.Kind... kinds) {
+        return with(kinds).size() + excused == answers.size();
     }
 
     /** Returns the answer of a member that has answered. */
-    Standing of(String member) {
-        return Standing.of(Objects.requireNonNull(answers.get(member)));
+    WriteState of(String member) {
+        return WriteState.of(Objects.requireNonNull(answers.get(member)));
     }
 
     /** Describes the answers that keep the group from voiding the write. Call when the survey is done. */
     String obstacles() {
-        List<String> agreeing = with(Standing.Kind.FAILED, Standing.Kind.PROMISED);
+        List<String> agreeing = with(WriteState.Kind.FAILED, WriteState.Kind.PROMISED);
         return answers.keySet().stream()
                 .filter(id -> !agreeing.contains(id))
                 .map(id -> id + " " + of(id).kind().text)

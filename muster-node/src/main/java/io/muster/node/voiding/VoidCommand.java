@@ -5,7 +5,6 @@ import io.muster.ServiceException;
 import io.muster.node.call.LockedSection;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.EntryId;
-import io.muster.wire.NodeKey;
 import java.time.Duration;
 import java.util.List;
 
@@ -29,7 +28,7 @@ final class VoidCommand {
     /** See {@link io.muster.Administration#voidWrite}. */
     void run() {
         Survey first = ask(holders(), VoidRequests.Step.ASK, new EntryId(index, 1));
-        if (!first.with(Standing.Kind.VOIDED).isEmpty()) {
+        if (!first.with(WriteState.Kind.VOIDED).isEmpty()) {
             return;
         }
         List<String> stuck =
@@ -38,27 +37,21 @@ final class VoidCommand {
             throw failure(ServiceException.Reason.CONFLICT, "no replica has stopped there. The status names the index");
         }
         EntryId write = new EntryId(index, first.of(stuck.getFirst()).term());
-        if (!first.with(Standing.Kind.APPLIED).isEmpty()) {
+        if (!first.with(WriteState.Kind.APPLIED).isEmpty()) {
             ask(stuck.stream().map(MemberInfo::of).toList(), VoidRequests.Step.GIVE_UP, write);
         }
         requireVoidable(first);
         // Each request to an absent member would take its full timeout.
-        List<String> absent = first.with(Standing.Kind.ABSENT);
+        List<String> absent = first.with(WriteState.Kind.ABSENT);
         List<MemberInfo> present =
                 holders().stream().filter(each -> !absent.contains(each.id())).toList();
         while (true) {
             Survey answers = ask(present, VoidRequests.Step.GIVE_UP, write);
-            if (!answers.with(Standing.Kind.VOIDED).isEmpty()) {
+            if (!answers.with(WriteState.Kind.VOIDED).isEmpty()) {
                 return;
             }
             requireVoidable(answers);
-            long leader = group.local().status().leader();
-            ask(
-                    holders().stream()
-                            .filter(each -> NodeKey.of(each.id()) == leader)
-                            .toList(),
-                    VoidRequests.Step.FORCE,
-                    write);
+            ask(present, VoidRequests.Step.FORCE, write);
             pause();
         }
     }
@@ -68,22 +61,22 @@ final class VoidCommand {
     }
 
     private void requireVoidable(Survey answers) {
-        List<String> applied = answers.with(Standing.Kind.APPLIED);
+        List<String> applied = answers.with(WriteState.Kind.APPLIED);
         if (!applied.isEmpty()) {
             throw failure(
                     ServiceException.Reason.CONFLICT,
                     applied.getFirst() + " has applied it. The other replicas take that state");
         }
-        List<String> outdated = answers.with(Standing.Kind.OUTDATED);
+        List<String> outdated = answers.with(WriteState.Kind.OUTDATED);
         if (!outdated.isEmpty()) {
             throw failure(
                     ServiceException.Reason.CONFLICT,
-                    outdated.getFirst() + " " + Standing.Kind.OUTDATED.text + ". Upgrade or stop it");
+                    outdated.getFirst() + " " + WriteState.Kind.OUTDATED.text + ". Upgrade or stop it");
         }
     }
 
     private Survey ask(List<MemberInfo> members, VoidRequests.Step step, EntryId write) {
-        Survey survey = new Survey(group, members, step, write, 0);
+        Survey survey = new Survey(group, members, step, write, 0, member -> false);
         while (!survey.isDone()) {
             pause();
         }
@@ -96,7 +89,7 @@ final class VoidCommand {
                     ServiceException.Reason.UNKNOWN, "the time ran out. The group needs a leader; repeat the call");
         }
         try {
-            group.node().host().sleep(POLL);
+            group.host().sleep(POLL);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CallInterruptedException("voiding a write", null);

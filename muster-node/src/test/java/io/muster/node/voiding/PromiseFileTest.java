@@ -30,9 +30,11 @@ class PromiseFileTest {
     }
 
     @Test
-    void aFailureHoldsForOneRestartAndAPromiseForAll() {
+    void aFailureHoldsUntilItIsErasedAndAPromiseStays() {
         store(0);
         assertEquals(List.of(PROMISE, FAILURE), new PromiseFile(files).atStart(1));
+        assertEquals(List.of(PROMISE, FAILURE), new PromiseFile(files).atStart(1));
+        new PromiseFile(files).eraseFailure(1);
         assertEquals(List.of(PROMISE), new PromiseFile(files).atStart(1));
         assertEquals(List.of(), new PromiseFile(files).atStart(2));
     }

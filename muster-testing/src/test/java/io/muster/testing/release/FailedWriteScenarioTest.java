@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,20 @@ class FailedWriteScenarioTest {
         return Long.parseLong(reason(id).replaceAll(".* ", ""));
     }
 
+    /** Starts a write, and kills {@code other} after the leader has sent it that write. */
+    private CompletableFuture<?> submitAndLoseOther(long write) {
+        cluster.sim.pause(other, Duration.ofMillis(100));
+        var call = cluster.submit(leader, write, null);
+        cluster.sim.runFor(Duration.ofMillis(50));
+        cluster.sim.crash(other);
+        return call;
+    }
+
+    /** Lets a write fail on the present members, and counts how often {@code other} runs it. */
+    private long failingUnlessOnOther(AtomicInteger runs) {
+        return cluster.overflowingOn(id -> !id.equals(other) || runs.incrementAndGet() < 0);
+    }
+
     private void assertHistory(long write, boolean contained) {
         cluster.awaitReady();
         cluster.sim.await(cluster.write(follower));
@@ -111,15 +126,72 @@ class FailedWriteScenarioTest {
     @Test
     void theGroupWaitsForAnAbsentMemberAndVoidsTheWriteWhenThatFailsToo() {
         start(Map.of());
-        cluster.sim.stop(other);
         long bad = cluster.overflowingOn(id -> true);
-        assertEquals(Outcome.UNKNOWN, failure(cluster.submit(leader, bad, null)).outcome());
+        assertEquals(Outcome.UNKNOWN, failure(submitAndLoseOther(bad)).outcome());
         awaitOperator(leader, other + " does not answer");
-        // The failure is on the disk, so this node stays certain.
-        cluster.sim.crash(follower);
-        cluster.sim.restart(follower);
+        // The failure is on the disk, so this node stays certain, also as a process that has not reached the write.
+        for (int start = 0; start < 3; start++) {
+            cluster.sim.crash(follower);
+            cluster.sim.restart(follower);
+        }
         cluster.sim.restart(other);
         assertHistory(bad, false);
+    }
+
+    @Test
+    void aMemberThatWasNeverSentAWriteDoesNotHoldUpItsVoidAndNeverRunsIt() {
+        start(Map.of());
+        cluster.sim.stop(other);
+        cluster.sim.runFor(Duration.ofSeconds(1));
+        AtomicInteger runs = new AtomicInteger();
+        long bad = failingUnlessOnOther(runs);
+        assertEquals("MUSTER-0404", failure(cluster.submit(follower, bad, null)).code());
+        cluster.sim.restart(other);
+        assertHistory(bad, false);
+        assertEquals(0, runs.get());
+    }
+
+    @Test
+    void aSilentMemberIsSentNoWrite() {
+        start(Map.of());
+        cluster.sim.pause(other, Duration.ofSeconds(20));
+        cluster.sim.runFor(Duration.ofSeconds(3));
+        long bad = cluster.overflowingOn(id -> true);
+        assertEquals("MUSTER-0404", failure(cluster.submit(leader, bad, null)).code());
+        assertHistory(bad, false);
+    }
+
+    @Test
+    void theLeaderAndTheMembersChangeWhileTheGroupWaits() {
+        start(Map.of());
+        long bad = cluster.overflowingOn(id -> true);
+        failure(submitAndLoseOther(bad));
+        long index = awaitOperator(leader, "does not answer");
+        cluster.administration(leader).transfer(GROUP, follower, TIMEOUT);
+        cluster.administration(leader).remove(other, TIMEOUT);
+        cluster.sim.runFor(Duration.ofSeconds(5));
+        // The member may have answered, so its removal decides nothing.
+        assertTrue(reason(follower).contains(other + " does not answer"), cluster::describe);
+        cluster.administration(leader).voidWrite(GROUP, index, TIMEOUT);
+        cluster.awaitReady();
+        assertEquals(2, cluster.sim.node(leader).glance(GROUP).members().size());
+    }
+
+    @Test
+    void aValueThatSomeReplicasCannotDecodeCountsIfOneCan() {
+        start(Map.of("muster.release", "auto"));
+        long write = cluster.undecodableOn(id -> !id.equals(other));
+        cluster.sim.await(cluster.submit(leader, write, null));
+        assertHistory(write, true);
+    }
+
+    @Test
+    void aValueThatNoReplicaCanDecodeIsVoided() {
+        start(Map.of("muster.release", "auto"));
+        long write = cluster.undecodableOn(id -> true);
+        MusterException voided = failure(cluster.submit(follower, write, null));
+        assertTrue(voided.getMessage().contains("cannot be decoded"), voided::getMessage);
+        assertHistory(write, false);
     }
 
     @Test
@@ -158,11 +230,11 @@ class FailedWriteScenarioTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"100000", "2"})
-    void anOperatorVoidsAWriteAndTheAbsentMemberUndoesIt(String snapshotEntries) {
+    void anOperatorVoidsAWriteAndTheAbsentMemberNeverRunsIt(String snapshotEntries) {
         start(Map.of("muster.snapshot.entries", snapshotEntries));
-        cluster.sim.stop(other);
-        long bad = cluster.overflowingOn(id -> !id.equals(other));
-        var call = cluster.submit(leader, bad, null);
+        AtomicInteger runs = new AtomicInteger();
+        long bad = failingUnlessOnOther(runs);
+        var call = submitAndLoseOther(bad);
         for (int i = 0; i < 10; i++) {
             var unused = cluster.write(leader);
             cluster.sim.runFor(Duration.ofMillis(20));
@@ -177,6 +249,7 @@ class FailedWriteScenarioTest {
         cluster.administration(leader).voidWrite(GROUP, index, TIMEOUT);
         cluster.sim.restart(other);
         assertHistory(bad, false);
+        assertEquals(0, runs.get());
     }
 
     @Test
@@ -242,9 +315,13 @@ class FailedWriteScenarioTest {
     @Test
     void aDeploymentWhileTheGroupWaitsLosesNoAnsweredWrite() {
         start(Map.of("muster.release", "auto"));
-        cluster.sim.stop(other);
         long bad = cluster.overflowingOn(id -> true);
-        failure(cluster.submit(leader, bad, null));
+        cluster.sim.cut(leader, other);
+        var call = cluster.submit(leader, bad, null);
+        cluster.sim.runFor(Duration.ofMillis(50));
+        cluster.sim.stop(other);
+        cluster.sim.heal();
+        assertEquals(Outcome.UNKNOWN, failure(call).outcome());
         List.of(follower, leader, other).forEach(id -> cluster.deploy(id, Build.B));
         assertHistory(bad, false);
     }

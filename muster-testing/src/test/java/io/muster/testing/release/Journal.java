@@ -34,6 +34,7 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
     private final Build build;
     private final int padding;
     private LongPredicate overflows = write -> false;
+    private LongPredicate undecodable = write -> false;
     private final List<Line> lines = new ArrayList<>();
 
     /** Creates an empty journal whose snapshots have {@code padding} more bytes than they need. */
@@ -46,6 +47,10 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
     Journal overflowing(LongPredicate writes) {
         overflows = writes;
         return this;
+    }
+
+    void failingToDecode(LongPredicate writes) {
+        undecodable = writes;
     }
 
     static byte[] command(long write) {
@@ -141,6 +146,9 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
 
     @Override
     public String unknownPart(byte[] command) {
+        if (undecodable.test(ByteBuffer.wrap(command).getLong())) {
+            throw new IllegalArgumentException("no such currency");
+        }
         return build.knows(ByteBuffer.wrap(command).getLong()) ? null : "the new write";
     }
 

@@ -53,9 +53,10 @@ final class JournalCluster implements AutoCloseable {
     private final Set<Long> repeated = new HashSet<>();
     private final Set<Long> ambiguous = new HashSet<>();
     private final List<Read> reads = new ArrayList<>();
-    final List<Throwable> failures = new ArrayList<>();
+    private final List<Throwable> failures = new ArrayList<>();
     // The nodes on which each write throws an error.
     final Map<Long, Predicate<String>> overflows = new HashMap<>();
+    private final Map<Long, Predicate<String>> undecodable = new HashMap<>();
     private long writes;
     private int longest;
 
@@ -80,6 +81,9 @@ final class JournalCluster implements AutoCloseable {
                     journals.put(id, new Journal(build(id), padding).overflowing(write -> overflows
                             .getOrDefault(write, node -> false)
                             .test(id)));
+                    journals.get(id).failingToDecode(write -> undecodable
+                            .getOrDefault(write, node -> false)
+                            .test(id));
                     return Map.of(GROUP, journals.get(id));
                 });
         properties.forEach(builder::property);
@@ -198,6 +202,13 @@ final class JournalCluster implements AutoCloseable {
         return writes;
     }
 
+    /** Returns the number of a new write that some nodes cannot decode, as if their JDK lacked a currency. */
+    long undecodableOn(Predicate<String> nodes) {
+        long write = overflowingOn(node -> false);
+        undecodable.put(write, nodes);
+        return write;
+    }
+
     /** Starts a write that only build C knows. */
     CompletableFuture<Position> newWrite(String id) {
         writes += 16 - writes % 16;
@@ -259,10 +270,6 @@ final class JournalCluster implements AutoCloseable {
 
     List<Line> history(String id) {
         return journals.get(id).lines();
-    }
-
-    int acknowledgedWrites() {
-        return acknowledged.size();
     }
 
     /** Checks all calls against the history of the nodes, which must be replicas, and returns that history. */

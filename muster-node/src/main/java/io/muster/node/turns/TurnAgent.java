@@ -1,19 +1,17 @@
-package io.muster.node.release;
+package io.muster.node.turns;
 
 import io.muster.ClusterStatus.Phase;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.codec.Unpacker;
-import io.muster.node.call.Request;
 import io.muster.node.env.NodeHealth;
+import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
-import io.muster.node.loop.NodeLoop;
-import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
-import io.muster.node.release.TurnPeers.Peer;
-import io.muster.node.state.ApplyTask;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.SnapshotTurn;
+import io.muster.node.turns.TurnPeers.Peer;
 import io.muster.raft.Role;
 import io.muster.raft.Status;
 import java.time.Duration;
@@ -28,34 +26,33 @@ import java.util.Optional;
  * <p>Only latency depends on this class. Two replicas that overlap, or one that leads during its turn, make calls wait.
  * Each turn runs on a thread of its own, and each of its waits has a deadline.
  */
-final class TurnAgent {
+public final class TurnAgent {
+    /** The topic of the requests, which begin with the id of the group. */
+    public static final String TOPIC = TurnPeers.TOPIC;
+
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final LocalGroup group;
     private final SnapshotTurn turn;
     private final TurnPeers peers;
     private final NodePorts node;
-    private final NodeLoop loop;
+    private final GroupAccess access;
     private final Host host;
     private final NodeHealth health;
     private final Duration election;
     private volatile List<String> readers = List.of();
 
-    TurnAgent(ClientGroup remote, NodeLoop loop) {
+    /** Makes the large snapshots of a group wait for turns. Must be called before the node's threads start. */
+    public TurnAgent(GroupAccess remote) {
+        this.access = remote;
         this.group = remote.local();
         this.node = remote.node();
         this.host = remote.host();
-        this.health = remote.health();
-        this.loop = loop;
+        this.health = remote.access().health();
         this.turn = group.state().turn();
         this.peers = new TurnPeers(group, node, remote.requests(), host);
         this.election = node.config().timing().electionTimeout();
-    }
-
-    /** Connects this agent to its group. Must be called before the node's threads start. */
-    void connect() {
         turn.coordinateWith(() -> host.system().start("muster-snapshot-turn", this::run));
-        placement().avoidBusy(peers::isTaking);
     }
 
     /** Returns the ids of the replicas that can run this node's reads during its turn, the leader first. */
@@ -64,11 +61,11 @@ final class TurnAgent {
     }
 
     /** Answers the request of a peer, of which the group's id has been read. */
-    byte[] answer(Unpacker in) {
+    public byte[] answer(Unpacker in) {
         long peer = in.integer();
         long ticket = in.integer();
         if (ticket == TurnPeers.TAKING) {
-            onLoop(() -> placement().onSnapshotTurn(peer));
+            access.onLoop(() -> group.driver().coordinator().placement().onSnapshotTurn(peer));
         }
         return peers.answer(peer, ticket, health.isStopping());
     }
@@ -83,7 +80,7 @@ final class TurnAgent {
             }
             turn.grant();
             wakeApplier();
-            awaitReturn(due);
+            awaitReturn();
             peers.announce(TurnPeers.NONE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -136,7 +133,10 @@ final class TurnAgent {
     private boolean stopLeading(List<Peer> answers, long due) throws InterruptedException {
         long deadline = host.nanoTime() + 10 * election.toNanos();
         for (List<Peer> others = answers; leads(); others = peers.announce(TurnPeers.TAKING)) {
-            if (!isRunning(deadline) || answers.stream().noneMatch(this::mayLead)) {
+            if (!isRunning(deadline)
+                    || answers.stream()
+                            .noneMatch(peer -> mayLead(peer)
+                                    && access.standingOf(peer.key()).isAvailable())) {
                 return false;
             }
             transfer(others, due);
@@ -153,7 +153,7 @@ final class TurnAgent {
                         .thenComparing(Peer::ticket)
                         .thenComparing(Peer::applied));
         if (group.status().successor() == 0) {
-            successor.ifPresent(peer -> onLoop(() -> group.transferTo(peer.key())));
+            successor.ifPresent(peer -> access.onLoop(() -> group.transferTo(peer.key())));
         }
     }
 
@@ -188,7 +188,7 @@ final class TurnAgent {
     }
 
     /** Waits until the applier has finished, and is at most one poll behind the commit index. */
-    private void awaitReturn(long due) throws InterruptedException {
+    private void awaitReturn() throws InterruptedException {
         long deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
         while (isRunning(deadline)) {
             boolean written = !turn.isGranted();
@@ -198,15 +198,11 @@ final class TurnAgent {
             if (!written) {
                 // The health check watches an applier that hangs.
                 deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
-            } else if (!turn.isAway() || group.state().applied() >= committed) {
+            } else if (group.state().standing().kind() != ReplicaStanding.Kind.SAVING
+                    || group.state().applied() >= committed) {
                 return;
             }
-            List<Peer> others = peers.announce(TurnPeers.TAKING);
-            chooseReaders(others);
-            if (turn.isAway() && leads()) {
-                // The successor has failed, and this node has won the election.
-                transfer(others, due);
-            }
+            chooseReaders(peers.announce(TurnPeers.TAKING));
         }
     }
 
@@ -218,20 +214,11 @@ final class TurnAgent {
         return group.status().role() == Role.LEADER;
     }
 
-    private LeaderPlacement placement() {
-        return group.driver().coordinator().placement();
-    }
-
     private PeerRegistry registry() {
         return node.peerAdmission().peerRegistry();
     }
 
-    private void onLoop(Runnable task) {
-        loop.requests().offer(new Request.Run(task));
-    }
-
     private void wakeApplier() {
-        int id = group.driver().id();
-        loop.applier(id).offer(new ApplyTask.Run(id, group.state(), progress -> {}));
+        access.onApplier(() -> {});
     }
 }

@@ -1,4 +1,4 @@
-package io.muster.node.release;
+package io.muster.node.turns;
 
 import io.muster.Host;
 import io.muster.RequestException;
@@ -8,8 +8,8 @@ import io.muster.codec.Unpacker;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.GroupStateMachine;
-import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +37,7 @@ final class TurnPeers {
     static final long TAKING = 0;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    /** How long a peer's turn is remembered. The peer repeats its request more often. */
+    /** How long a suspected member is still asked. */
     private static final long TURN_NANOS = 3 * TIMEOUT.toNanos();
 
     /** The answer of a replica. */
@@ -52,7 +51,7 @@ final class TurnPeers {
     private final NodePorts node;
     private final Requests requests;
     private final Host host;
-    private final Map<Long, Long> takingUntil = new ConcurrentHashMap<>();
+
     private volatile long ticket = NONE;
     private volatile long classes;
     private volatile long began;
@@ -102,7 +101,9 @@ final class TurnPeers {
 
     /** A member that has been suspected only briefly may be collecting garbage, above all during its own turn. */
     private boolean mayBeUp(long member) {
-        return node.alive(member) || isTaking(member) || host.nanoTime() - began < TURN_NANOS;
+        return node.alive(member)
+                || group.state().peers().of(member, host.nanoTime()).kind() == ReplicaStanding.Kind.SAVING
+                || host.nanoTime() - began < TURN_NANOS;
     }
 
     /** Returns the answer, which is empty if the request has failed, or null if it has timed out. */
@@ -125,25 +126,19 @@ final class TurnPeers {
 
     byte[] answer(long peer, long theirs, boolean stopping) {
         long now = host.nanoTime();
-        takingUntil.values().removeIf(until -> until - now < 0);
-        if (theirs == TAKING) {
-            takingUntil.put(peer, now + TURN_NANOS);
-        } else {
-            takingUntil.remove(peer);
-        }
         GroupStateMachine state = group.state();
-        boolean unfit = stopping || ReleasedState.isStandby(state) || state.isDiverged() || state.isDirty();
+        ReplicaStanding known = state.peers().of(peer, now);
+        if (known.isAvailable()) {
+            // The request precedes the peer's own report, and earlier versions send none.
+            ReplicaStanding.Kind kind = theirs == TAKING ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
+            state.peers().record(peer, new ReplicaStanding(kind, known.verdict()), now);
+        }
+        boolean unfit = stopping || !state.standing().isAvailable();
         Packer out = new Packer();
         out.integer(ticket);
         out.integer(unfit ? -1 : state.applied());
         out.integer(classes());
         return out.toByteArray();
-    }
-
-    /** Returns whether a peer has recently announced that it is its turn. */
-    boolean isTaking(long peer) {
-        Long until = takingUntil.get(peer);
-        return until != null && until - host.nanoTime() > 0;
     }
 
     private long classes() {

@@ -1,7 +1,8 @@
-package io.muster.node.release;
+package io.muster.node.turns;
 
 import io.muster.Consistency;
 import io.muster.node.client.ReadRouter;
+import io.muster.node.remote.StandbyReads;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.NoLocalStateException;
 import io.muster.read.ReadOptions;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param remote sends the reads during a turn
  * @param standby serves the reads while this node is on standby; null if the group has no releases
  */
-record TurnReads(
+public record TurnReads(
         GroupStateMachine state,
         TurnAgent agent,
         StandbyReads remote,

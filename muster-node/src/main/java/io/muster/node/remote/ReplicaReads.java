@@ -1,4 +1,4 @@
-package io.muster.node.release;
+package io.muster.node.remote;
 
 import io.muster.Consistency;
 import io.muster.Host;
@@ -10,6 +10,7 @@ import io.muster.codec.Unpacker;
 import io.muster.node.client.GroupReads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.loop.NodeLoop;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.CopySource;
 import io.muster.node.state.NoLocalStateException;
 import io.muster.node.state.StateCopies;
@@ -25,6 +26,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the reads of standbys and clients on this replica. An answer that exceeds a response is kept until the caller
@@ -37,7 +40,14 @@ import java.util.concurrent.CompletableFuture;
  * rest    int handle, int offset; the answer is the next part as it is
  * </pre>
  */
-final class ReplicaReads {
+public final class ReplicaReads {
+    /** The topic of the requests, which begin with an operation and the id of the group. Releases use 1 and 2. */
+    public static final String TOPIC = "muster.release";
+
+    static final int READ = 3;
+
+    /** The last operation of the topic. */
+    public static final int REST = 4;
 
     static final int ANSWERED = 0;
     /** The active release does not know the query. */
@@ -76,19 +86,40 @@ final class ReplicaReads {
     // Guarded by this.
     private final Map<Long, Kept> kept = new HashMap<>();
     private long handles;
+    private final Map<Integer, LocalGroup> groups;
     private final Host host;
     private final int partBytes;
 
     private final Map<Integer, CopySource<Result>> copies = new HashMap<>();
 
-    ReplicaReads(Host host, MusterConfig config, Map<Integer, LocalGroup> groups, NodeLoop loop) {
+    /** Prepares to serve the given groups, by their ids. */
+    public ReplicaReads(Host host, MusterConfig config, Map<Integer, LocalGroup> groups, NodeLoop loop) {
+        this.groups = groups;
         groups.forEach((id, group) -> copies.put(
                 id, new CopySource<>(id, group.state(), loop.applier(id), () -> result(group, copy(group)))));
         this.host = host;
         this.partBytes = Math.min(PART_BYTES, config.limits().frameSize() / 2);
     }
 
-    CompletableFuture<byte[]> read(LocalGroup group, Unpacker in) {
+    /** Encodes a request of the topic. */
+    public static byte[] request(int group, int operation, Consumer<Packer> arguments) {
+        Packer out = new Packer();
+        out.integer(operation);
+        out.integer(group);
+        arguments.accept(out);
+        return out.toByteArray();
+    }
+
+    /** Answers a request whose operation and group have been read, or returns null if it is no read of such a group. */
+    public @Nullable CompletableFuture<byte[]> serve(int id, int operation, Unpacker in) {
+        LocalGroup group = groups.get(id);
+        if (group == null || operation < READ) {
+            return null;
+        }
+        return operation == READ ? read(group, in) : CompletableFuture.completedFuture(rest(in));
+    }
+
+    private CompletableFuture<byte[]> read(LocalGroup group, Unpacker in) {
         Consistency level = Consistency.valueOf(in.string());
         Duration staleness = Duration.ofMillis(in.integer());
         Duration timeout = Duration.ofMillis(in.integer());
@@ -109,7 +140,8 @@ final class ReplicaReads {
 
     private byte[] answer(LocalGroup group, ReadOptions options, long seen, byte[] query) {
         try {
-            if (group.state().turn().isAway() && options.level() != Consistency.LOCAL) {
+            if (group.state().standing().kind() == ReplicaStanding.Kind.SAVING
+                    && options.level() != Consistency.LOCAL) {
                 throw new Declined(UNAVAILABLE, "it is writing a snapshot");
             }
             GroupReads reads = group.handle().reads();
@@ -190,7 +222,7 @@ final class ReplicaReads {
         return handles;
     }
 
-    synchronized byte[] rest(Unpacker in) {
+    private synchronized byte[] rest(Unpacker in) {
         long handle = in.integer();
         Kept answer = kept.get(handle);
         if (answer == null) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param term the term of the write if the member has stopped at it or is running it, and otherwise 0
  */
-record Standing(Kind kind, long term) {
+record WriteState(Kind kind, long term) {
 
     /** The answers. Their names are sent. */
     enum Kind {
@@ -36,14 +36,14 @@ record Standing(Kind kind, long term) {
     }
 
     /** Returns the answer to a request that has ended. */
-    static Standing of(CompletableFuture<byte[]> answer) {
+    static WriteState of(CompletableFuture<byte[]> answer) {
         if (answer.isCompletedExceptionally()) {
             boolean outdated = answer.exceptionNow() instanceof RequestException failure
                     && failure.reason() == RequestException.Reason.NOT_SERVED;
-            return new Standing(outdated ? Kind.OUTDATED : Kind.ABSENT, 0);
+            return new WriteState(outdated ? Kind.OUTDATED : Kind.ABSENT, 0);
         }
         Unpacker in = new Unpacker(answer.resultNow());
-        return new Standing(Kind.valueOf(in.string()), in.integer());
+        return new WriteState(Kind.valueOf(in.string()), in.integer());
     }
 
     byte[] encode() {

@@ -1,4 +1,4 @@
-package io.muster.node.release;
+package io.muster.node.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

@@ -1,4 +1,4 @@
-package io.muster.node.release;
+package io.muster.node.remote;
 
 import io.muster.CallInterruptedException;
 import io.muster.Requests;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ended tells whether the node has stopped or halted
  */
-record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRouter {
+public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRouter {
 
     private static final Duration PAUSE = Duration.ofMillis(10);
     /** How long a replica may be silent before the next one is asked too, unless the read's timeout is short. */
@@ -105,7 +105,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
      * Tries a read on {@code nodes} in turn. It runs through {@code local} if they would not answer it as this node
      * does, or once there are none.
      */
-    <T extends @Nullable Object> T readOn(
+    public <T extends @Nullable Object> T readOn(
             Supplier<List<String>> nodes,
             ReadOptions options,
             long seen,
@@ -256,7 +256,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         /** Returns the replica's answer, or null if the active release does not know the query. */
         private @Nullable Answer ask(byte[] query) throws Unanswered, InterruptedException {
             Duration left = left();
-            Unpacker in = new Unpacker(exchange(ReleaseRequests.READ, out -> {
+            Unpacker in = new Unpacker(exchange(ReplicaReads.READ, out -> {
                 out.string(options.level().name());
                 out.integer(options.maxStaleness().orElse(Duration.ZERO).toMillis());
                 out.integer(left.toMillis());
@@ -279,7 +279,7 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
             ByteArrayOutputStream all = new ByteArrayOutputStream();
             all.writeBytes(in.binary());
             while (all.size() < size) {
-                all.writeBytes(exchange(ReleaseRequests.REST, out -> {
+                all.writeBytes(exchange(ReplicaReads.REST, out -> {
                     out.integer(handle);
                     out.integer(all.size());
                 }));
@@ -290,7 +290,8 @@ record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements ReadRou
         private byte[] exchange(int operation, Consumer<Packer> arguments) throws Unanswered, InterruptedException {
             Duration left = left();
             if (used == sent.size()) {
-                sent.add(ReleaseRequests.send(group, node, operation, left, arguments));
+                sent.add(group.requests()
+                        .send(node, ReplicaReads.TOPIC, ReplicaReads.request(group.id(), operation, arguments), left));
             }
             Duration share = options.timeout().dividedBy(4).plusMillis(1);
             Duration patience = share.compareTo(PATIENCE) < 0 ? share : PATIENCE;

@@ -1,4 +1,4 @@
-package io.muster.node.release;
+package io.muster.node.remote;
 
 import io.muster.Host;
 import io.muster.MusterException;
@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group whose reads {@link StandbyReads} sends to replicas, on a standby or on a client. Thread-safe. */
-interface RemoteGroup {
+public interface RemoteGroup {
 
     int id();
 

@@ -1,33 +1,26 @@
-package io.muster.node.release;
+package io.muster.node.remote;
 
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
-import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
-import io.muster.Requests;
 import io.muster.ServiceException;
-import io.muster.node.env.NodeHealth;
+import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
-import io.muster.node.loop.LeaderReport;
-import io.muster.node.peer.MemberInfo;
-import io.muster.node.peer.NodePorts;
+import io.muster.node.groups.NodeAccess;
 import io.muster.node.state.StateCopies;
 import io.muster.read.ReadOptions;
 import io.muster.read.StaleReadException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group of the application on a client. Its reads fail with the same exceptions as on a follower. */
-record ClientGroup(LocalGroup local, NodePorts node, Requests requests, Host host, NodeHealth health)
-        implements RemoteGroup {
+public final class ClientGroup extends GroupAccess implements RemoteGroup {
 
-    @Override
-    public int id() {
-        return local.driver().id();
+    public ClientGroup(LocalGroup local, NodeAccess access) {
+        super(local, access);
     }
 
     @Override
@@ -35,36 +28,29 @@ record ClientGroup(LocalGroup local, NodePorts node, Requests requests, Host hos
         return false;
     }
 
-    /** Includes the members on standby, which the client cannot tell apart. They decline, and the next one is asked. */
     @Override
     public List<String> replicas() {
-        LeaderReport report = local.driver().placement().report();
-        return report.members().members().stream()
-                .filter(member -> node.alive(member.key())
-                        && !node.peerAdmission().peerRegistry().witness(member.key(), MemberInfo.of(member)))
-                .sorted(Comparator.comparing(member -> member.key() != report.leader()))
-                .map(member -> MemberInfo.of(member).id())
-                .toList();
+        return readers();
     }
 
     @Override
     public <T extends @Nullable Object> T readCopy(
             byte[] copy, long index, long millis, long nanos, Supplier<T> query) {
-        return new StateCopies(local.state(), () -> true).read(copy, index, millis, nanos, query);
+        return new StateCopies(state(), () -> true).read(copy, index, millis, nanos, query);
     }
 
     @Override
     public MusterException unanswered(ReadOptions options, long seen, String reason) {
-        node.metrics().readFailed();
-        ClusterStatus status = local.handle().status();
+        node().metrics().readFailed();
+        ClusterStatus status = local().handle().status();
         if (status.phase() == ClusterStatus.Phase.HALTED || status.phase() == ClusterStatus.Phase.STOPPED) {
-            return health.refusal(null);
+            return access().health().refusal(null);
         }
         if (options.level() == Consistency.SESSION || options.level() == Consistency.BOUNDED) {
             return new StaleReadException(options.level() + ": " + reason, null, Math.max(0, seen));
         }
         return status.leaderId() == null || status.inMinority()
-                ? new NoQuorumException(reason, node.config().timing().electionTimeout(), null)
+                ? new NoQuorumException(reason, node().config().timing().electionTimeout(), null)
                 : new ReadTimeoutException(reason);
     }
 

@@ -1,0 +1,122 @@
+package io.muster.node.divergence;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Membership;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+
+/**
+ * Decides whether a replica's state is in dispute, so that it must not be copied.
+ *
+ * <p>A dispute opens when the state differs from that of a peer of the same build. It ends when a majority of the
+ * replicas has agreed with the state since, when the state is replaced, or when an operator chooses it. The {@link
+ * BuildHistory} keeps an open dispute across restarts if it is stored, because a restart forgets the comparisons.
+ */
+@ConfinedTo("apply")
+final class Dispute {
+
+    /** What the comparisons with one peer have shown. */
+    private static final class Relation {
+        long comparedAt;
+        // The first index of the current difference, or 0.
+        long differsFrom;
+        long agreedAt;
+        // Whether different results have come from equal states, so that further ones prove nothing.
+        boolean resultsVary;
+    }
+
+    private final Map<Long, Relation> peers = new TreeMap<>();
+    private final BuildHistory builds;
+    private final ComparedState state;
+    private final Rollout rollout;
+    private final long self;
+
+    // The index of the last difference for which a majority has confirmed this state.
+    private long confirmed;
+
+    Dispute(BuildHistory builds, ComparedState state, Rollout rollout, long self) {
+        this.builds = builds;
+        this.state = state;
+        this.rollout = rollout;
+        this.self = self;
+    }
+
+    /** Thread-safe. */
+    boolean isOpen() {
+        return builds.disputedAt() != 0;
+    }
+
+    /** Records the comparison of two checkpoints at one index. */
+    void onCompared(long key, Checkpoint mine, Checkpoint theirs) {
+        Relation peer = peers.computeIfAbsent(key, any -> new Relation());
+        if (mine.index() < peer.comparedAt || !rollout.runsSameBuild(key)) {
+            return;
+        }
+        peer.comparedAt = mine.index();
+        boolean equal = mine.stateAgrees(theirs) && !mine.lacksDigest();
+        peer.resultsVary |= equal && mine.resultsDiffer(theirs);
+        if (mine.stateDiffers(theirs) || (mine.resultsDiffer(theirs) && !peer.resultsVary)) {
+            peer.differsFrom = peer.differsFrom == 0 ? mine.index() : peer.differsFrom;
+        } else if (mine.stateAgrees(theirs)) {
+            peer.differsFrom = 0;
+            peer.agreedAt = mine.index();
+        }
+    }
+
+    /** Opens or ends the dispute, by the comparisons so far. */
+    void judge(Membership members) {
+        peers.keySet().removeIf(key -> members.member(key) == null);
+        long index = builds.disputedAt();
+        for (Relation peer : peers.values()) {
+            index = peer.differsFrom > confirmed ? Math.max(index, peer.differsFrom) : index;
+        }
+        if (index != 0 && isBacked(members, index)) {
+            confirmed = index;
+            builds.disputedAt(0);
+        } else if (index != 0 && !rollout.isMixed()) {
+            builds.disputedAt(index);
+        }
+    }
+
+    private boolean isBacked(Membership members, long index) {
+        if (rollout.isUnsettled() && peers.keySet().stream().anyMatch(this::differs)) {
+            return false;
+        }
+        // A replica does not end its own dispute merely because the others have gone.
+        if (isOpen() && peers.keySet().stream().noneMatch(key -> agrees(key, index))) {
+            return false;
+        }
+        return isMajority(members, key -> key == self || agrees(key, index));
+    }
+
+    /** Returns whether a test holds for most voters that have a state. One that differs still counts on standby. */
+    boolean isMajority(Membership members, LongPredicate test) {
+        List<Long> voters = members.electorate().voters().keys().stream()
+                .filter(key -> key == self || differs(key) || rollout.isReplica(members, key))
+                .toList();
+        return 2 * voters.stream().filter(test::test).count() > voters.size();
+    }
+
+    private boolean differs(long key) {
+        Relation peer = peers.get(key);
+        return peer != null && peer.differsFrom != 0;
+    }
+
+    private boolean agrees(long key, long index) {
+        Relation peer = peers.get(key);
+        return peer != null && peer.differsFrom == 0 && peer.agreedAt >= index;
+    }
+
+    /** Opens the dispute, because the state must be replaced. */
+    void open() {
+        builds.disputedAt(Math.max(1, Math.max(builds.disputedAt(), state.lastIndex())));
+    }
+
+    /** Forgets the comparisons. An open dispute stays open. */
+    void forget() {
+        peers.clear();
+        confirmed = 0;
+    }
+}

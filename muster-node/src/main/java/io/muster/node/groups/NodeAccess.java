@@ -1,0 +1,34 @@
+package io.muster.node.groups;
+
+import io.muster.ClusterStatus;
+import io.muster.Host;
+import io.muster.Requests;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeHealth;
+import io.muster.node.loop.NodeLoop;
+import io.muster.node.peer.NodePorts;
+import io.muster.snapshot.SnapshotStore;
+import java.util.function.Consumer;
+
+/**
+ * The parts of a running node that the agents of its groups use from their own threads.
+ *
+ * @param halt halts the node
+ */
+public record NodeAccess(
+        NodePorts ports,
+        NodeLoop loop,
+        Requests requests,
+        Host host,
+        SnapshotStore snapshots,
+        EventHub events,
+        NodeHealth health,
+        NodeEnvironment environment,
+        Consumer<Throwable> halt) {
+
+    /** Returns whether the node has stopped or halted. */
+    public boolean hasEnded() {
+        return health.failure() != null || health.phase() == ClusterStatus.Phase.STOPPED;
+    }
+}

@@ -1,0 +1,99 @@
+package io.muster.node.loop;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.membership.LeaderPlacement;
+import io.muster.node.standing.PeerStandings;
+import io.muster.node.standing.ReplicaStanding;
+import io.muster.node.state.ReleasedState;
+import io.muster.raft.Payload;
+import io.muster.raft.Status;
+import io.muster.wire.Call;
+import java.lang.System.Logger.Level;
+import java.util.function.Supplier;
+
+/**
+ * Tells the members and clients of one group this node's {@link ReplicaStanding}, and records theirs. A leader that
+ * does not serve hands over to a member that does.
+ *
+ * <p>The message is a reply with {@link #TOKEN}, which earlier versions ignore. It holds the names of the kind and
+ * of the verdict. A healthy group sends none.
+ */
+@ConfinedTo("loop")
+final class StandingExchange {
+    static final long TOKEN = Long.MIN_VALUE + 3;
+    private static final long REPEAT_NANOS = PeerStandings.VALID.toNanos() / 6;
+
+    private final GroupContext group;
+    private final Supplier<Status> status;
+    private final LeaderPlacement placement;
+    private ReplicaStanding sent = ReplicaStanding.SERVING;
+    private long sentAt;
+
+    StandingExchange(GroupContext group, Supplier<Status> status, LeaderPlacement placement) {
+        this.group = group;
+        this.status = status;
+        this.placement = placement;
+        placement.judgeBy(
+                key -> group.state().peers().of(key, group.environment().nanoTime()));
+    }
+
+    /** Sends this node's standing if that is due. */
+    void check() {
+        ReplicaStanding own = group.state().standing();
+        long now = group.environment().nanoTime();
+        boolean repeats = !own.equals(ReplicaStanding.SERVING) && now - sentAt >= REPEAT_NANOS;
+        if (!group.state().none() && (repeats || !own.equals(sent))) {
+            sent = own;
+            sentAt = now;
+            status.get().membership().members().forEach(member -> send(member.key()));
+            group.node().clients().all().forEach(this::send);
+        }
+        maybeHandOver(own);
+    }
+
+    void onConnected(long peer) {
+        if (!sent.equals(ReplicaStanding.SERVING)) {
+            send(peer);
+        }
+    }
+
+    private void send(long peer) {
+        if (peer != group.node().self()) {
+            Packer out = new Packer();
+            out.string(sent.kind().name());
+            out.string(sent.verdict().name());
+            group.node()
+                    .send(
+                            peer,
+                            new Call.Reply(group.id(), TOKEN, Call.Reply.APPLIED, 0, Payload.wrap(out.toByteArray())));
+        }
+    }
+
+    void onReport(long peer, Payload report) {
+        try {
+            Unpacker in = new Unpacker(report.toArray());
+            ReplicaStanding theirs = new ReplicaStanding(
+                    ReplicaStanding.Kind.valueOf(in.string()), ReplicaStanding.Verdict.valueOf(in.string()));
+            group.state().peers().record(peer, theirs, group.environment().nanoTime());
+        } catch (MalformedValueException | IllegalArgumentException e) {
+            System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "ignored an unreadable standing", e);
+        }
+        maybeHandOver(group.state().standing());
+    }
+
+    private void maybeHandOver(ReplicaStanding own) {
+        // A switch changes who serves, and a transfer would only lengthen its pause.
+        boolean switches = group.state() instanceof ReleasedState released && released.isSwitching();
+        if (!own.yieldsLeadership() || (!switches && placement.yieldTo(status.get(), ReplicaStanding.Kind.SERVING))) {
+            return;
+        }
+        if (own.isStandby() || own.differs()) {
+            // Only a leader at the failed write can excuse the members that were never sent it.
+            placement.yieldTo(status.get(), ReplicaStanding.Kind.STOPPED);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.muster.node.standing;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+
+/**
+ * What the other members have said about their standing in one group. A member repeats any standing other than {@link
+ * ReplicaStanding#SERVING}, so a report expires. Thread-safe.
+ */
+public final class PeerStandings {
+
+    /** How long a report holds. */
+    public static final Duration VALID = Duration.ofSeconds(3);
+
+    /** How long a replica may be unavailable before nodes report not ready. Callers simply wait that long. */
+    public static final Duration GRACE = Duration.ofSeconds(2);
+
+    /** A report, and since when the member has been available or unavailable. */
+    private record Report(ReplicaStanding standing, long at, long since) {
+        boolean holds(long now) {
+            return now - at < VALID.toNanos();
+        }
+    }
+
+    private final Map<Long, Report> reports = new ConcurrentHashMap<>();
+    private final LongPredicate onStandby;
+
+    /** Creates an empty table. {@code onStandby} tells what the log says of a member that has not reported. */
+    public PeerStandings(LongPredicate onStandby) {
+        this.onStandby = onStandby;
+    }
+
+    /** Records a member's report. */
+    public void record(long peer, ReplicaStanding standing, long now) {
+        reports.values().removeIf(each -> !each.holds(now));
+        reports.merge(
+                peer,
+                new Report(standing, now, now),
+                (old, next) -> old.standing.isAvailable() == standing.isAvailable()
+                        ? new Report(standing, now, old.since)
+                        : next);
+    }
+
+    /** Returns a member's standing. An earlier version of Muster reports none. */
+    public ReplicaStanding of(long peer, long now) {
+        Report report = reports.get(peer);
+        if (report != null && report.holds(now)) {
+            return report.standing;
+        }
+        return onStandby.test(peer) ? ReplicaStanding.STANDBY : ReplicaStanding.SERVING;
+    }
+
+    /** Returns whether a member that applies the writes has reported a dispute. */
+    public boolean hasDisputedReplica(long now) {
+        return reports.values().stream()
+                .anyMatch(each -> each.holds(now) && each.standing.isDisputed() && !each.standing.isStandby());
+    }
+
+    /** Returns whether a member has been unavailable for longer than {@link #GRACE}. */
+    public boolean isOut(long peer, long now) {
+        Report report = reports.get(peer);
+        return !of(peer, now).isAvailable() && (report == null || now - report.since >= GRACE.toNanos());
+    }
+}

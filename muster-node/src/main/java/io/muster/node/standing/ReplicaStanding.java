@@ -1,0 +1,87 @@
+package io.muster.node.standing;
+
+/**
+ * What one member can do for a group now. The names of the constants are sent.
+ */
+public record ReplicaStanding(Kind kind, Verdict verdict) {
+
+    /** The standing of a healthy replica. */
+    public static final ReplicaStanding SERVING = new ReplicaStanding(Kind.SERVING, Verdict.SOUND);
+
+    /** The standing of a member that runs another release than the active one. */
+    public static final ReplicaStanding STANDBY = new ReplicaStanding(Kind.STANDBY, Verdict.SOUND);
+
+    /** What the comparison with other replicas says of a member's state, and of its stored snapshot. */
+    public enum Verdict {
+        SOUND,
+        /** It has differed from another, and neither a majority nor an operator has decided since. */
+        DISPUTED,
+        /** A majority or an operator has decided against it, and it has not been replaced yet. */
+        REJECTED
+    }
+
+    /** Whether a member serves calls, and otherwise why it does not. */
+    public enum Kind {
+        SERVING("serves"),
+        SAVING("is writing a snapshot"),
+        /** It waits at a write whose outcome is open, or rebuilds its state afterwards. */
+        STOPPED("has stopped at a write"),
+        /** It has stopped at a write that another replica has applied. */
+        OVERTAKEN("is taking the state of another replica"),
+        DIFFERING("differs from the other replicas"),
+        STANDBY("is on standby"),
+        WITNESS("is a witness");
+
+        private final String text;
+
+        Kind(String text) {
+            this.text = text;
+        }
+
+        /** Returns a phrase that follows the name of a member. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /** Returns whether the member answers calls without delay. */
+    public boolean serves() {
+        return kind == Kind.SERVING;
+    }
+
+    /** Returns whether the member answers calls, at the latest after its snapshot. */
+    public boolean isAvailable() {
+        return serves() || kind == Kind.SAVING;
+    }
+
+    public boolean isDisputed() {
+        return verdict == Verdict.DISPUTED;
+    }
+
+    public boolean isStandby() {
+        return kind == Kind.STANDBY;
+    }
+
+    /** Returns whether the member's state counts as wrong, so that it must not be read or saved for others. */
+    public boolean differs() {
+        return kind == Kind.DIFFERING;
+    }
+
+    /** Returns whether the member's current state may become the base of a release. */
+    public boolean givesState() {
+        return isAvailable() && verdict == Verdict.SOUND;
+    }
+
+    /** Returns whether the member's stored snapshot may be copied. */
+    public boolean givesSnapshot() {
+        return verdict == Verdict.SOUND && !differs() && kind != Kind.WITNESS;
+    }
+
+    /**
+     * Returns whether a leader hands over to a member that serves. A stopped leader stays, because the others are about
+     * to stop too. An open dispute moves no leader, whose state is the one that has answered the callers.
+     */
+    public boolean yieldsLeadership() {
+        return !serves() && kind != Kind.STOPPED;
+    }
+}

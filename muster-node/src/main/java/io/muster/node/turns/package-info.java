@@ -1,0 +1,9 @@
+/**
+ * Lets the replicas of a group take turns for large snapshots, while the others serve the calls.
+ *
+ * <p>This package is internal: it may change in any release.
+ */
+@NullMarked
+package io.muster.node.turns;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,190 @@
+package io.muster.testing.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ApplyContext;
+import io.muster.Consistency;
+import io.muster.ServiceException;
+import io.muster.StateMachine;
+import io.muster.spi.NodeFactory;
+import io.muster.testing.SimNodes;
+import io.muster.testing.sim.SimWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a group does while its replicas differ, one rule at a time. */
+@Tag("slow")
+class DisputeScenarioTest {
+    private static final String GROUP = "default";
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    /** Hands out codes. Those of version 1 depend on the bias of the node, which is the mistake. */
+    public static final class Vouchers implements StateMachine<String, Long> {
+        private final Map<String, Long> codes = new TreeMap<>();
+        private final transient int version;
+        transient long bias;
+
+        Vouchers(int version) {
+            this.version = version;
+        }
+
+        @Override
+        public Long apply(String customer, ApplyContext context) {
+            codes.put(customer, context.index() + (version == 1 ? bias : 0));
+            return codes.get(customer);
+        }
+
+        @Override
+        public String codeVersion() {
+            return Integer.toString(version);
+        }
+    }
+
+    private final Map<String, Integer> versions = new TreeMap<>();
+    private final Map<String, Vouchers> machines = new TreeMap<>();
+    private final Map<String, Long> told = new TreeMap<>();
+    private SimNodes sim;
+
+    private void start(int nodes) {
+        sim = SimNodes.builder(3)
+                .nodes(nodes)
+                .prepare(SimWorld::compareReplicas)
+                .property("muster.release", "auto")
+                .property("muster.election-timeout", "1s")
+                .property("muster.heartbeat-interval", "200ms")
+                .groups(id -> {
+                    machines.put(id, new Vouchers(versions.getOrDefault(id, 1)));
+                    return Map.of(GROUP, NodeFactory.installed().typed(machines.get(id)));
+                })
+                .start();
+        sim.ids().forEach(this::awaitReady);
+        sim.node("n1").administration().transfer(GROUP, "n1", TIMEOUT);
+    }
+
+    @AfterEach
+    void close() {
+        sim.close();
+    }
+
+    private void awaitReady(String id) {
+        sim.runUntil(
+                id + " to be ready", TIMEOUT, () -> sim.node(id).glance(GROUP).ready());
+    }
+
+    /** Writes through the leader n1, while each of the given nodes has a bias of its own. */
+    private void writeWithBiasOn(String... biased) {
+        for (int i = 0; i < biased.length; i++) {
+            machines.get(biased[i]).bias = 1000L * (i + 1);
+        }
+        String customer = "customer " + told.size();
+        told.put(customer, sim.node("n1").group(GROUP).<Long>write(customer, TIMEOUT));
+        sim.runFor(Duration.ofMillis(300));
+        machines.values().forEach(machine -> machine.bias = 0);
+        sim.runFor(Duration.ofSeconds(6));
+    }
+
+    private void deploy(String id) {
+        sim.stop(id);
+        versions.put(id, 2);
+        sim.restart(id);
+    }
+
+    private void assertAsksForAChoice(String id) {
+        sim.runFor(Duration.ofSeconds(10));
+        String reason = String.valueOf(sim.node(id).glance(GROUP).reason());
+        assertTrue(reason.contains("muster adopt --group default"), reason);
+    }
+
+    private void assertAllHaveWhatWasTold() {
+        sim.ids().forEach(this::awaitReady);
+        sim.runFor(Duration.ofSeconds(6));
+        for (String id : sim.ids()) {
+            assertEquals(
+                    told,
+                    sim.node(id)
+                            .group(GROUP)
+                            .read(Consistency.LINEARIZABLE, TIMEOUT, () -> Map.copyOf(machines.get(id).codes)),
+                    id);
+            assertFalse(String.valueOf(sim.node(id).glance(GROUP).warning()).contains("MUSTER-0608"), id);
+        }
+    }
+
+    @Test
+    void aRolloutWaitsAtItsFirstNodeUntilAStateIsChosen() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        deploy("n3");
+        assertAsksForAChoice("n3");
+        assertEquals(
+                ServiceException.Reason.CONFLICT,
+                assertThrows(ServiceException.class, () -> adopt("n3")).reason());
+        adopt("n1");
+        awaitReady("n3");
+        deploy("n1");
+        awaitReady("n1");
+        deploy("n2");
+        assertAllHaveWhatWasTold();
+    }
+
+    private void adopt(String source) {
+        sim.node("n2").administration().adoptState(GROUP, source, TIMEOUT);
+    }
+
+    @Test
+    void aDisputeOutlastsTheRestartOfAllNodesWithANewBuild() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        List.of("n3", "n2", "n1").forEach(this::deploy);
+        assertAsksForAChoice("n2");
+        adopt("n1");
+        assertAllHaveWhatWasTold();
+    }
+
+    @Test
+    void aWipedNodeGetsNoDisputedState() {
+        start(5);
+        writeWithBiasOn("n2", "n3", "n4");
+        sim.ids().forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
+        sim.crash("n5");
+        sim.wipe("n5");
+        sim.restart("n5");
+        sim.runFor(Duration.ofSeconds(15));
+        assertEquals(Map.of(), machines.get("n5").codes);
+        adopt("n1");
+        assertAllHaveWhatWasTold();
+    }
+
+    @Test
+    void standbysDoNotCountAgainstTheMajorityOfAnIdleGroup() {
+        start(5);
+        for (String id : List.of("n5", "n4")) {
+            deploy(id);
+            awaitReady(id);
+        }
+        writeWithBiasOn("n3");
+        assertAllHaveWhatWasTold();
+        assertEquals(1, sim.node("n3").metrics().get("muster_divergence_repairs_total"));
+    }
+
+    @Test
+    void aRepairedStateSurvivesACrash() {
+        start(3);
+        sim.node("n1").group(GROUP).<Long>write("first", TIMEOUT);
+        told.putAll(machines.get("n1").codes);
+        machines.get("n3").codes.put("stray", 1L);
+        sim.node("n3").administration().snapshot(GROUP, TIMEOUT);
+        sim.runUntil("the repair", TIMEOUT, () -> sim.node("n3").metrics().get("muster_divergence_repairs_total") == 1);
+        sim.crash("n3");
+        sim.restart("n3");
+        assertAllHaveWhatWasTold();
+        assertEquals(0, sim.node("n3").metrics().get("muster_divergence_repairs_total"));
+    }
+}
