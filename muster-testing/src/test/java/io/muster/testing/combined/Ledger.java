@@ -1,0 +1,305 @@
+package io.muster.testing.combined;
+
+import io.muster.ApplyContext;
+import io.muster.codec.Codecs;
+import io.muster.codec.CommandSchema;
+import io.muster.codec.LargeCapture;
+import io.muster.codec.TypeCodec;
+import io.muster.release.ApplicationBuild;
+import io.muster.release.ApplicationCode;
+import io.muster.release.PortableQuery;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
+import io.muster.testing.combined.Moments.Moment;
+import io.muster.testing.combined.WriteFaults.Effect;
+import io.muster.testing.sim.BlockingWrites;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The application in one process. A command is the number of a write, and the state is a {@link Position}. It offers
+ * the node the same interfaces as the state machine of replicated beans.
+ */
+final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.Provider, ApplicationBuild.Provider {
+    /** The writes from this number on exist only in {@link Build#C}. */
+    static final long FIRST_NEW_WRITE = 1_000_000;
+
+    private static final long MAGIC = 0x4c65646765725374L;
+    private static final int HEADER_BYTES = Long.BYTES + Position.BYTES + 2;
+    private static final TypeCodec<Long> COMMANDS = new Codecs().of(Long.class, "write");
+    private static final TypeCodec<Zone> ZONES = new Codecs().of(Zone.class, "zone");
+    private static final byte[] UNKNOWN_ZONE =
+            new Codecs().<ZoneName>of(ZoneName.class, "zone").encode(new ZoneName("No/Such"));
+
+    record ZoneName(String id) {}
+
+    record Zone(String id) {
+        Zone {
+            id = ZoneId.of(id).getId();
+        }
+    }
+
+    private final CombinedRun run;
+    private final String node;
+    private final Build build;
+    private Position position = Position.START;
+    private boolean copiedInDispute;
+    private boolean adopting;
+    private boolean blocked;
+
+    Ledger(CombinedRun run, String node, Build build) {
+        this.run = run;
+        this.node = node;
+        this.build = build;
+    }
+
+    static byte[] command(long write) {
+        return COMMANDS.encode(write);
+    }
+
+    static boolean isNew(long write) {
+        return write >= FIRST_NEW_WRITE;
+    }
+
+    /** Finds the saved state in a backup. There is none if the group has no snapshot. */
+    static Optional<Position> stateIn(byte[] backup) {
+        ByteBuffer bytes = ByteBuffer.wrap(backup);
+        for (int at = 0; at + HEADER_BYTES <= backup.length; at++) {
+            if (bytes.getLong(at) == MAGIC) {
+                return Optional.of(Position.decode(Arrays.copyOfRange(backup, at + Long.BYTES, at + HEADER_BYTES)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    String node() {
+        return node;
+    }
+
+    Build build() {
+        return build;
+    }
+
+    Position position() {
+        return position;
+    }
+
+    boolean isRunning() {
+        return run.cluster.isUp(node) && equals(run.cluster.ledger(node));
+    }
+
+    /** Returns whether a write is waiting, and holds the lock of the state. */
+    boolean isBlocked() {
+        return blocked;
+    }
+
+    void drift(int number) {
+        position = new Position(position.length(), position.hash(), number);
+    }
+
+    PortableQuery<Position> portableRead() {
+        return new PortableQuery<>() {
+            @Override
+            public Position get() {
+                return position;
+            }
+
+            @Override
+            public byte[] encode() {
+                return new byte[] {1};
+            }
+
+            @Override
+            public Position decode(byte[] result) {
+                return Position.decode(result);
+            }
+        };
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+        long write = COMMANDS.decode(command);
+        if (isNew(write) && build != Build.C) {
+            run.timeline.fail("a build runs a write that it lacks", node + " was given write " + write);
+        }
+        Effect effect = run.writeFaults.effect(write, this, context.index());
+        if (effect == Effect.UNREADABLE) {
+            failToDecode();
+        }
+        run.drifts.onHeld(this, copiedInDispute);
+        position = run.history.next(position, write, build);
+        context.publish(position);
+        if (effect == Effect.ERROR) {
+            throw new StackOverflowError();
+        }
+        if (effect == null || block(effect)) {
+            run.writeFaults.onReturned(write, this, context.index());
+        } else {
+            // The node must discard what an interrupted write has done, so no call stands for this step.
+            position = run.history.next(position, History.INTERRUPTED, build);
+        }
+        return position.encode();
+    }
+
+    /** Throws what the codec throws for a time zone that this JDK lacks. */
+    private static void failToDecode() {
+        throw new IllegalStateException("this JDK knows " + ZONES.decode(UNKNOWN_ZONE));
+    }
+
+    /** Waits as the effect demands, and returns false if an interrupt has ended the wait. */
+    private boolean block(Effect effect) {
+        blocked = true;
+        try {
+            BlockingWrites.sleep(effect == Effect.SLOW ? Duration.ofSeconds(2) : Duration.ofDays(1));
+            return true;
+        } catch (InterruptedException e) {
+            run.timeline.note(node, "app: the write is interrupted");
+            while (effect == Effect.ENDLESS_IGNORING_INTERRUPTS) {
+                ignoreInterrupt();
+            }
+            return false;
+        } finally {
+            blocked = false;
+        }
+    }
+
+    private void ignoreInterrupt() {
+        try {
+            BlockingWrites.sleep(Duration.ofDays(1));
+        } catch (InterruptedException e) {
+            run.coverage.count("ignored interrupts");
+        }
+    }
+
+    @Override
+    public String unknownPart(byte[] command) {
+        long write = COMMANDS.decode(command);
+        if (run.writeFaults.isUnreadable(write, this)) {
+            failToDecode();
+        }
+        return isNew(write) && build != Build.C ? "the new write" : null;
+    }
+
+    @Override
+    public StateWriter freeze() {
+        if (run.setup.large) {
+            if (!LargeCapture.report("Ledger.position")) {
+                run.coverage.observe(Mechanism.LARGE_SNAPSHOT);
+                run.cluster.slowApplier(node);
+            }
+            return null;
+        }
+        byte[] saved = encode();
+        return out -> out.write(saved);
+    }
+
+    @Override
+    public void save(OutputStream out) throws IOException {
+        out.write(encode());
+    }
+
+    private byte[] encode() {
+        return ByteBuffer.allocate(HEADER_BYTES + run.setup.padding)
+                .putLong(MAGIC)
+                .put(position.encode())
+                .put((byte) Setup.indexOf(node))
+                .put((byte) (copiedInDispute || run.drifts.isDisputed(this) ? 1 : 0))
+                .array();
+    }
+
+    @Override
+    public void load(InputStream from) throws IOException {
+        DataInputStream in = new DataInputStream(from);
+        in.readLong();
+        position = Position.decode(in.readNBytes(Position.BYTES));
+        int origin = in.readByte();
+        copiedInDispute = in.readBoolean() && run.drifts.isRemembered(position.drift());
+        in.readFully(new byte[run.setup.padding]);
+        if (run.setup.isClient(node)) {
+            return;
+        }
+        boolean standby = adopting || run.cluster.wasStandby(node);
+        if (adopting || !standby) {
+            run.timeline.note(node, "app: " + (adopting ? "adopts " : "loads ") + position + " of n" + (origin + 1));
+        }
+        if (origin != Setup.indexOf(node)) {
+            run.moments.reach(Moment.FETCH, node);
+        }
+        // A standby loads copies for its trial and its reads. Only a write shows that it has kept one.
+        if (!standby && !copiedInDispute) {
+            run.drifts.onHeld(this, false);
+        }
+    }
+
+    @Override
+    public List<String> adopt(Load load, ApplyContext context) throws IOException {
+        adopting = true;
+        try {
+            load.run();
+        } finally {
+            adopting = false;
+        }
+        if (build == Build.BROKEN) {
+            position = Position.START;
+            throw new IllegalStateException("the migration fails");
+        }
+        return build == Build.LOSSY ? List.of("Ledger.notes") : List.of();
+    }
+
+    @Override
+    public String describe(byte[] command) {
+        // A group refuses all calls of a method that has stopped it repeatedly.
+        return WriteFaults.isRisky(COMMANDS.decode(command)) ? "Ledger.risk" : "Ledger.add";
+    }
+
+    @Override
+    public String lastCommand() {
+        return "Ledger.add";
+    }
+
+    @Override
+    public String unsavable() {
+        return null;
+    }
+
+    @Override
+    public long digest() {
+        return (position.hash() + position.drift()) | 1L << 62;
+    }
+
+    @Override
+    public long release() {
+        return build.number();
+    }
+
+    @Override
+    public long fingerprint() {
+        return build.number();
+    }
+
+    @Override
+    public ApplicationCode applicationCode() {
+        return this;
+    }
+
+    @Override
+    public ApplicationBuild applicationBuild() {
+        return new ApplicationBuild(build::number, CommandSchema.of(COMMANDS));
+    }
+
+    @Override
+    public byte[] query(byte[] read) {
+        return position.encode();
+    }
+
+    @Override
+    public void passed(long index, boolean notifies) {}
+}

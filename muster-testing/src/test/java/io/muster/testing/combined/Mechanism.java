@@ -1,0 +1,25 @@
+package io.muster.testing.combined;
+
+/** What the run must combine. {@link Coverage} counts how often each pair was active at the same time. */
+enum Mechanism {
+    SWITCH,
+    ROLLBACK,
+    ERROR_ON_SOME,
+    ERROR_ON_ALL,
+    ENDLESS_WRITE,
+    UNREADABLE_WRITE,
+    DRIFT,
+    ADOPT,
+    LARGE_SNAPSHOT,
+    CLIENT,
+    WITNESS,
+    TEMPORARY_MEMBER,
+    DELAYED_STOP,
+    IDEMPOTENCY_KEY,
+    EVENT,
+    BACKUP,
+    RESTORE,
+    WIPE,
+    CRASH,
+    PARTITION
+}
