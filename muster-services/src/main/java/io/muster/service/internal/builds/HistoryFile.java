@@ -1,20 +1,18 @@
 package io.muster.service.internal.builds;
 
-import io.muster.log.AtomicFiles;
-import io.muster.log.FileDevice;
-import java.io.UncheckedIOException;
 import io.muster.MusterConfig;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.log.AtomicFiles;
+import io.muster.log.FileDevice;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -27,16 +25,14 @@ final class HistoryFile {
 
     private static final String NAME = "definitions.state";
 
-private final @Nullable Path file;
+    private final @Nullable Path file;
     private long saved;
     private boolean warned;
 
     HistoryFile(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
         // A node whose storage is not on the file system has no identity there, and keeps its history in memory.
-        file = directory != null && Files.exists(directory.resolve("node.id"))
-                ? directory.resolve(NAME)
-                : null;
+        file = directory != null && Files.exists(directory.resolve("node.id")) ? directory.resolve(NAME) : null;
     }
 
     /** Merges the stored entries into a history. A damaged file is ignored, because the other nodes have copies. */
@@ -64,9 +60,12 @@ private final @Nullable Path file;
             return;
         }
         try {
-            AtomicFiles.replace(new FileDevice(file.resolveSibling("")), NAME, ByteBuffer.wrap(withChecksum(CODEC.encode(history.entries()))));
-saved = revision;
-} catch (UncheckedIOException e) {
+            AtomicFiles.replace(
+                    new FileDevice(file.resolveSibling("")),
+                    NAME,
+                    ByteBuffer.wrap(withChecksum(CODEC.encode(history.entries()))));
+            saved = revision;
+        } catch (UncheckedIOException e) {
             warn("write", e);
         }
     }
