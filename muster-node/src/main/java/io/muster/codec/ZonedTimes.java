@@ -43,6 +43,10 @@ public final class ZonedTimes {
         try {
             return ZoneId.of(id);
         } catch (ZoneRulesException unknown) {
+            // Every name in the time zone database begins with a capital.
+            if (!Character.isUpperCase(id.charAt(0))) {
+                throw unknown;
+            }
             return (ZoneId) deserialize(out -> writeRegion(out, id));
         }
     }

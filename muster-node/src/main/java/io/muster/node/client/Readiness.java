@@ -10,6 +10,7 @@ import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.ReleasedState;
@@ -108,6 +109,11 @@ public final class Readiness {
         String stopped = gate == null ? null : gate.unready();
         if (stopped != null) {
             return Reason.of(stopped);
+        }
+        if (divergence != null
+                && state.standing().kind() == ReplicaStanding.Kind.STOPPED
+                && state.standing().isDisputed()) {
+            return Reason.of(divergence);
         }
         if (!seen.recovered()) {
             return new Reason(

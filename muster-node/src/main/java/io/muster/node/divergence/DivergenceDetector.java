@@ -109,6 +109,11 @@ public final class DivergenceDetector {
         return repair != null ? Verdict.REJECTED : isDisputed() ? Verdict.DISPUTED : Verdict.SOUND;
     }
 
+    /** Returns whether no state has been chosen yet. Thread-safe. */
+    public boolean isOpenDispute() {
+        return verdict() == Verdict.DISPUTED;
+    }
+
     private boolean isDisputed() {
         return repair != null || (repairs() && dispute.isOpen());
     }

@@ -54,6 +54,7 @@ final class SentEntries {
             }
             enter(append.term());
             raise(append.to(), append.entries().getLast().index());
+            raise(append.from(), append.entries().getLast().index());
         }
         return true;
     }
@@ -82,7 +83,7 @@ final class SentEntries {
         return sent.length - 1;
     }
 
-    /** Returns whether no leader up to the current term has sent a write to a member, or has been that member. */
+    /** Returns whether no leader up to the current term has sent a write to a member, or from it. */
     boolean isUninformed(long member, EntryId write, long currentTerm) {
         int slot = slotOf(member);
         return enabled && lastTerm == currentTerm && firstTerm <= write.term() && sent[slot] < write.index();
@@ -90,11 +91,9 @@ final class SentEntries {
 
     /** Follows the changes of the leader. */
     void onAnnounce(Effect.Announce next) {
-        long self = group.node().self();
-        if (enabled && next.leader() == self) {
+        if (enabled && next.leader() == group.node().self()) {
             enter(next.term());
-            raise(self, Long.MAX_VALUE);
-        } else if (next.leader() != 0 && next.term() == lastTerm + 1 && awaitsApply(self)) {
+        } else if (next.leader() != 0 && next.term() == lastTerm + 1 && awaitsApply()) {
             Packer out = new Packer();
             out.integer(lastTerm);
             out.integer(firstTerm);
@@ -106,9 +105,9 @@ final class SentEntries {
         }
     }
 
-    private boolean awaitsApply(long self) {
+    private boolean awaitsApply() {
         for (int i = 0; i < sent.length; i += 2) {
-            if (sent[i] != self && sent[i + 1] > group.state().applied()) {
+            if (sent[i + 1] > group.state().applied()) {
                 return true;
             }
         }

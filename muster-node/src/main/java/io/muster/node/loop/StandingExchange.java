@@ -32,6 +32,8 @@ final class StandingExchange {
     private final LeaderPlacement placement;
     private ReplicaStanding sent = ReplicaStanding.SERVING;
     private long sentAt;
+    private long commit = -1;
+    private long committedAt;
 
     StandingExchange(GroupContext group, Supplier<Status> status, LeaderPlacement placement) {
         this.group = group;
@@ -43,8 +45,9 @@ final class StandingExchange {
 
     /** Sends this node's standing if that is due. */
     void check() {
-        ReplicaStanding own = group.state().standing();
         long now = group.environment().nanoTime();
+        followCommit(now);
+        ReplicaStanding own = group.state().standing();
         boolean repeats = !own.equals(ReplicaStanding.SERVING) && now - sentAt >= REPEAT_NANOS;
         if (!group.state().none() && (repeats || !own.equals(sent))) {
             sent = own;
@@ -53,6 +56,18 @@ final class StandingExchange {
             group.node().clients().all().forEach(this::send);
         }
         maybeHandOver(own);
+    }
+
+    /**
+     * Members that wait for a disputed snapshot answer the leader, so only the commit index shows that they are missed.
+     */
+    private void followCommit(long now) {
+        Status seen = status.get();
+        if (seen.commit() != commit || seen.commit() == seen.last()) {
+            commit = seen.commit();
+            committedAt = now;
+        }
+        group.state().peers().commitStalled(now - committedAt > PeerStandings.GRACE.toNanos());
     }
 
     void onConnected(long peer) {
@@ -88,12 +103,15 @@ final class StandingExchange {
     private void maybeHandOver(ReplicaStanding own) {
         // A switch changes who serves, and a transfer would only lengthen its pause.
         boolean switches = group.state() instanceof ReleasedState released && released.isSwitching();
-        if (!own.yieldsLeadership() || (!switches && placement.yieldTo(status.get(), ReplicaStanding.Kind.SERVING))) {
+        if (!own.yieldsLeadership() || (!switches && placement.yieldTo(status.get(), ReplicaStanding::serves))) {
             return;
         }
-        if (own.isStandby() || own.differs()) {
-            // Only a leader at the failed write can excuse the members that were never sent it.
-            placement.yieldTo(status.get(), ReplicaStanding.Kind.STOPPED);
+        // Only a leader at a failed write can excuse the members that were never sent it.
+        boolean handled = (own.isStandby() || own.differs())
+                && placement.yieldTo(status.get(), each -> each.kind() == ReplicaStanding.Kind.STOPPED);
+        if (!handled && own.verdict() == ReplicaStanding.Verdict.REJECTED) {
+            // A lagging member needs a leader whose snapshot it may take.
+            placement.yieldTo(status.get(), each -> each.givesSnapshot() && each.kind() != ReplicaStanding.Kind.SAVING);
         }
     }
 }

@@ -66,7 +66,7 @@ public final class VoidProposer {
     /** Returns whether this node is certain that a member has never had a write. */
     public boolean isUninformed(long member, EntryId write) {
         Status status = driver.status();
-        return status.role() == Role.LEADER && sent.isUninformed(member, write, status.term());
+        return status.role() == Role.LEADER && member != self && sent.isUninformed(member, write, status.term());
     }
 
     /** Appends the entry of a proposal, or drops it. The proposer repeats it until the log shows the write voided. */

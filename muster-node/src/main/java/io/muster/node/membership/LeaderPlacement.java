@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,15 +76,14 @@ public final class LeaderPlacement {
     /**
      * Starts a transfer to a voter of a given standing, if this node leads. Returns false if there is no such voter.
      */
-    public boolean yieldTo(Status seen, ReplicaStanding.Kind kind) {
+    public boolean yieldTo(Status seen, Predicate<ReplicaStanding> wanted) {
         if (!leads || seen.successor() != 0) {
             return true;
         }
         Optional<Long> target = best(
                 seen,
-                candidates(seen)
-                        .filter(peer -> standings.apply(peer.peer()).kind() == kind && node.alive(peer.peer())));
-        target.ifPresent(this::yieldTo);
+                candidates(seen).filter(peer -> wanted.test(standings.apply(peer.peer())) && node.alive(peer.peer())));
+        target.ifPresent(key -> submit(key, refusal -> {}));
         return target.isPresent();
     }
 
@@ -187,11 +187,15 @@ public final class LeaderPlacement {
         } else if (why != null) {
             answer.accept(new MembershipException(MembershipException.Reason.IMPOSSIBLE, why));
         } else {
-            transfers.submit(target, refusal -> {
-                transferTerm = refusal == null ? status.get().term() : 0;
-                answer.accept(refusal);
-            });
+            submit(target, answer);
         }
+    }
+
+    private void submit(long target, MembershipCoordinator.Answer answer) {
+        transfers.submit(target, refusal -> {
+            transferTerm = refusal == null ? status.get().term() : 0;
+            answer.accept(refusal);
+        });
     }
 
     /**

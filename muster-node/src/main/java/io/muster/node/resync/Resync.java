@@ -33,7 +33,10 @@ public final class Resync {
     /** The name of the request within its topic. */
     public static final String STEP = "SNAPSHOT";
 
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(1);
+    /** A request can be lost, and a large snapshot takes long. So each request waits longer than the one before. */
+    private static final ExponentialBackoff ANSWER_TIMEOUT =
+            ExponentialBackoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(1));
+
     private static final ExponentialBackoff RETRY =
             ExponentialBackoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(8));
 
@@ -42,6 +45,7 @@ public final class Resync {
     private @Nullable CompletableFuture<byte[]> asked;
     private String donor = "";
     private int attempts;
+    private int unanswered;
     private long nextAt;
     private long offeredAt;
 
@@ -91,6 +95,7 @@ public final class Resync {
             nextAt = group.now();
         }
         if (answer != null && answer.isDone()) {
+            unanswered = answer.isCompletedExceptionally() ? unanswered + 1 : 0;
             download(markIn(answer), least);
         } else if (answer != null) {
             offeredAt = group.now();
@@ -121,7 +126,7 @@ public final class Resync {
             out.integer(number);
         }
         asked = group.host().system().withCallbacks(() -> group.requests()
-                .send(donor, TOPIC, out.toByteArray(), ANSWER_TIMEOUT));
+                .send(donor, TOPIC, out.toByteArray(), ANSWER_TIMEOUT.after(unanswered + 1)));
         var unused = asked.whenComplete((bytes, failure) -> wake.run());
     }
 

@@ -36,6 +36,7 @@ public final class StateAdoption {
     private static final String CODE = "MUSTER-0623";
     private static final String TOPIC = "muster.adopt";
     private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration PROBE = Duration.ofSeconds(2);
     private static final int CATCH_UP_POLLS = 40;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -173,11 +174,23 @@ public final class StateAdoption {
         }
 
         void awaitRepair(String id) {
-            while (ask(id, Step.WAITING, 0) != 0) {
+            while (isRepairing(id)) {
                 if (deadline - node.host().nanoTime() <= POLL.toNanos()) {
                     throw unfinished(id, "the time ran out; it goes on by itself");
                 }
                 pause(id);
+            }
+        }
+
+        /** The download of a snapshot can fill the connection for a moment. */
+        private boolean isRepairing(String id) {
+            try {
+                return ask(id, Step.WAITING, 0) != 0;
+            } catch (ServiceException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                return true;
             }
         }
 
@@ -194,7 +207,9 @@ public final class StateAdoption {
             out.string(step.name());
             out.string(group);
             out.integer(argument);
-            Duration left = Duration.ofNanos(Math.max(1, deadline - node.host().nanoTime()));
+            // One silent member must not use up the time for the others.
+            long limit = step == Step.COMMIT ? PROBE.toNanos() : Long.MAX_VALUE;
+            Duration left = Duration.ofNanos(Math.clamp(deadline - node.host().nanoTime(), 1, limit));
             try {
                 return new Unpacker(node.host().await(node.requests().send(id, TOPIC, out.toByteArray(), left), left))
                         .integer();
@@ -235,6 +250,9 @@ public final class StateAdoption {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         if (detector == null) {
             answer.complete(0L);
+        } else if (step == Step.COMMIT) {
+            // The applier may be busy for longer than a probe waits.
+            answer.complete(run(group, detector, step, argument));
         } else if (!group.onApplier(() -> answer.complete(run(group, detector, step, argument)))) {
             throw node.health().refusal(null);
         }

@@ -26,10 +26,20 @@ public final class PeerStandings {
 
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
     private final LongPredicate onStandby;
+    private volatile boolean commitStalled;
 
     /** Creates an empty table. {@code onStandby} tells what the log says of a member that has not reported. */
     public PeerStandings(LongPredicate onStandby) {
         this.onStandby = onStandby;
+    }
+
+    /** Returns whether entries have waited longer than {@link #GRACE} for a majority of the members. */
+    public boolean commitStalled() {
+        return commitStalled;
+    }
+
+    public void commitStalled(boolean now) {
+        commitStalled = now;
     }
 
     /** Records a member's report. */

@@ -24,7 +24,7 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
     public enum Kind {
         SERVING("serves"),
         SAVING("is writing a snapshot"),
-        /** It waits at a write whose outcome is open, or rebuilds its state afterwards. */
+        /** It waits at a write whose outcome or commit is open, or rebuilds its state afterwards. */
         STOPPED("has stopped at a write"),
         /** It has stopped at a write that another replica has applied. */
         OVERTAKEN("is taking the state of another replica"),

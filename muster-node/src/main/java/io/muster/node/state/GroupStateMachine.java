@@ -69,6 +69,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile long duplicates;
     private volatile int sessions;
     private volatile boolean awaited;
+
     private volatile boolean appliedBulk;
     // The last computed digest, cached so that repeated status requests at the same index are cheap.
     private volatile Digest digest;
@@ -106,7 +107,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         if (isDiverged()) {
             return ReplicaStanding.Kind.DIFFERING;
         }
-        ReplicaStanding.Kind stopped = gate == null ? null : gate.standing();
+        boolean blocked = detector != null && peers.commitStalled() && detector.isOpenDispute();
+        ReplicaStanding.Kind stopped = blocked ? ReplicaStanding.Kind.STOPPED : gate == null ? null : gate.standing();
         return stopped != null ? stopped : turn.isAway() ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
     }
 

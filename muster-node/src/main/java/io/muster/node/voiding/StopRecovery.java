@@ -303,7 +303,11 @@ final class StopRecovery {
                     + ". Unless another replica has it, restart this node with the cause removed";
         }
         List<Long> donors = donors();
-        if (!donors.isEmpty() && stop != null) {
+        if (!donors.isEmpty() && stop == null) {
+            return "Another replica has applied it. This node takes that state unless the write returns within"
+                    + " muster.apply.timeout";
+        }
+        if (!donors.isEmpty()) {
             return donors.stream().allMatch(key -> group.standingOf(key).isDisputed())
                     ? "It needs the state of " + group.names(donors) + ". " + DivergenceDetector.remedy(group.name())
                     : "It takes the state of " + String.join(" or ", group.names(donors));

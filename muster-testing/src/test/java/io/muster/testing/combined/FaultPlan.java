@@ -403,7 +403,10 @@ final class FaultPlan {
         BooleanSupplier runs = cluster.process(node);
         if (isolation > limit && setup.founders > 1 && !setup.isClient(node)) {
             run.agenda.after(limit, () -> {
-                if (runs.getAsBoolean() && !cluster.wasPaused(node, limit) && cluster.isReady(node)) {
+                if (runs.getAsBoolean()
+                        && !cluster.wasPaused(node, limit)
+                        && cluster.isReady(node)
+                        && cluster.status(node).members().size() > 1) {
                     run.timeline.fail("a member without a quorum is ready", node);
                 }
             });

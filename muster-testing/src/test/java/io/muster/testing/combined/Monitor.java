@@ -2,7 +2,9 @@ package io.muster.testing.combined;
 
 import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
+import io.muster.release.ReleaseLedger;
 import io.muster.testing.combined.Moments.Moment;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +24,7 @@ final class Monitor {
     private final Cluster cluster;
     private final Map<String, String> advice = new LinkedHashMap<>();
     private final Map<String, String> shownReadiness = new HashMap<>();
-    private final Map<String, Build> buildOfRelease = new HashMap<>();
+
     private final Set<Build> activated = EnumSet.of(Build.A);
     private Build active = Build.A;
 
@@ -57,7 +59,10 @@ final class Monitor {
 
     /** Returns the build that has a release name, or null if no node has shown it yet. */
     Build buildOf(String release) {
-        return buildOfRelease.get(release);
+        return Arrays.stream(Build.values())
+                .filter(build -> ReleaseLedger.name(build.number()).equals(release))
+                .findAny()
+                .orElse(null);
     }
 
     /** Returns the build that a leader last reported as active. */
@@ -109,11 +114,7 @@ final class Monitor {
         if (release == null || release.active() == null) {
             return;
         }
-        for (ReleaseStatus.Node node : release.nodes()) {
-            if (node.id().equals(id)) {
-                buildOfRelease.put(node.release(), cluster.ledger(id).build());
-            }
-        }
+
         Build next = buildOf(release.next());
         if (next != null) {
             run.coverage.observe(activated.contains(next) ? Mechanism.ROLLBACK : Mechanism.SWITCH);
