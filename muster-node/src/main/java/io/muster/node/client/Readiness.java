@@ -113,7 +113,8 @@ public final class Readiness {
         if (divergence != null
                 && state.standing().kind() == ReplicaStanding.Kind.STOPPED
                 && state.standing().isDisputed()) {
-            return Reason.of(divergence);
+            return new Reason(
+                    NOT_READY, "no entry is committed, because too few members follow the log: " + divergence);
         }
         if (!seen.recovered()) {
             return new Reason(
