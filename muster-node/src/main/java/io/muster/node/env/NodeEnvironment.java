@@ -112,6 +112,11 @@ public interface NodeEnvironment {
         return false;
     }
 
+    /** Returns whether one thread runs at a time, so that nothing changes while a thread waits in real time. */
+    default boolean isSimulated() {
+        return false;
+    }
+
     /**
      * Runs a file operation on another thread. Unlike {@link #run}, it cannot be delayed by busy application threads.
      */

@@ -33,8 +33,7 @@ public final class ReadAccess {
     }
 
     private static void lock(GroupStateMachine state, long nanos) throws InterruptedException {
-        // A simulation runs one thread at a time, so the lock cannot become free while this one waits.
-        if (!state.lock().lockRead(state.notices().environment().hasSystemThreads() ? nanos : 0)) {
+        if (!state.lock().lockRead(state.notices().environment().isSimulated() ? 0 : nanos)) {
             String why = nanos > 0
                     ? "a command is being applied and does not end"
                     : "its time ran out before the query could begin";
@@ -49,8 +48,7 @@ public final class ReadAccess {
             state.lock().unlockRead();
             try {
                 // A simulation runs some queries on its only thread.
-                cleaned.get(
-                        environment.hasSystemThreads() ? deadline - environment.nanoTime() : 0, TimeUnit.NANOSECONDS);
+                cleaned.get(environment.isSimulated() ? 0 : deadline - environment.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 throw new NotReadyException(Phase.RECOVERING, "the state is being rebuilt after a failed write", null);
             }

@@ -130,6 +130,11 @@ final class SimRun implements NodeEnvironment, StepObserver {
     }
 
     @Override
+    public boolean isSimulated() {
+        return true;
+    }
+
+    @Override
     public long nanoTime() {
         return node.clock().nanoTime();
     }
