@@ -49,6 +49,9 @@ jobs:
       - run: JDK21_HOME=$JAVA_HOME_21_X64 .ci/deep "$SHARD"
         env:
           SHARD: ${{ matrix.shard }}
+      # .ci/run does not build these modules.
+      - if: matrix.shard == 'runtimes'
+        run: .ci/lint -Pruntimes,bench
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
