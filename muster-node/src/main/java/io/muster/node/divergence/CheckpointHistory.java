@@ -34,6 +34,7 @@ final class CheckpointHistory {
     private static final long EXPENSIVE_NANOS = 100_000_000L;
 
     private static final int EXPENSIVE_RATIO = 600;
+    private static final int NOTICE_SECONDS = 3;
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -49,6 +50,7 @@ final class CheckpointHistory {
     private final TreeMap<Long, Own> kept = new TreeMap<>();
     private ResultTrail trail = new ResultTrail(0);
     private long second;
+    private long dueSecond;
     private final SnapshotWarnings snapshots;
     private long digestedAt;
     private long inspectedIndex;
@@ -107,7 +109,7 @@ final class CheckpointHistory {
         // A replay passes through log time much faster than the clock.
         boolean digest =
                 !isSparing() && second >> level != before >> level && context.now() - digestedAt >= pauseNanos() / 2;
-        Own own = compared ? take(digest) : null;
+        Own own = compared ? take(digest || (before < dueSecond && second >= dueSecond)) : null;
         trail = new ResultTrail(state.lastIndex());
         return own;
     }
@@ -138,6 +140,16 @@ final class CheckpointHistory {
     /** Lifts the restrictions on an expensive state for one digest, because a peer has seen a difference. */
     void requestDigest() {
         requested = true;
+    }
+
+    /**
+     * Schedules one digest for a new difference, however long it takes. The peers see the difference in the same second
+     * of log time, and therefore choose the same entry.
+     */
+    void digestSoon() {
+        if (second - dueSecond > cost * EXPENSIVE_RATIO / SECOND_NANOS + NOTICE_SECONDS) {
+            dueSecond = second + NOTICE_SECONDS;
+        }
     }
 
     /** Lets the next idle digest skip its pause, however long it takes. */

@@ -377,6 +377,7 @@ public final class DivergenceDetector {
     private void onDifference(CheckpointHistory.Own own, Map<Long, Checkpoint> differing) {
         if (difference == null) {
             report(own, differing);
+            history.digestSoon();
         }
         List<Long> majority = majority(own.checkpoint(), differing);
         if (isSettled() && !majority.isEmpty() && state.handler().unsavable() == null) {
