@@ -84,21 +84,13 @@ class VoidVerbTest {
     }
 
     @Test
-    void anErrorNeedsTheOperatorOnlyWhileAMemberIsAbsent() {
+    void anErrorNeedsNoOperatorWhileAMemberIsAbsent() {
         try (TestCluster cluster = started(new TestCluster(directory, "n1", "n2", "n3"))) {
             assertVoided(add(cluster, "error"));
             assertEquals(8, cluster.on("n2").add("fig", 1));
 
             cluster.stop("n3");
-            CompletableFuture<Long> call = add(cluster, "error");
-            String[] command = awaitCommand(cluster);
-            cluster.muster(MusterCli.DENIED, "void", "--index", command[4], "--token", TestNode.MONITOR);
-            cluster.muster(MusterCli.USAGE, "void");
-            assertTrue(cluster.muster(MusterCli.FAILED, "void", "--index", "5000000000")
-                    .err()
-                    .contains("no replica has stopped there"));
-            assertTrue(cluster.muster(command).contains("is voided"));
-            assertVoided(call);
+            assertVoided(add(cluster, "error"));
 
             start(cluster, "n3");
             cluster.awaitReady();
@@ -113,7 +105,13 @@ class VoidVerbTest {
     void theCommandEndsAWriteThatNeverReturns() {
         try (TestCluster cluster = started(new TestCluster(directory, "n1", "n2", "n3"))) {
             CompletableFuture<Long> call = add(cluster, "wait");
-            cluster.muster(awaitCommand(cluster));
+            String[] command = awaitCommand(cluster);
+            cluster.muster(MusterCli.DENIED, "void", "--index", command[4], "--token", TestNode.MONITOR);
+            cluster.muster(MusterCli.USAGE, "void");
+            assertTrue(cluster.muster(MusterCli.FAILED, "void", "--index", "5000000000")
+                    .err()
+                    .contains("no replica has stopped there"));
+            assertTrue(cluster.muster(command).contains("is voided"));
             assertVoided(call);
             for (String id : ALL) {
                 assertEquals(7, cluster.on(id).add("fig", 0));
