@@ -105,16 +105,9 @@ public final class Readiness {
                     ? null
                     : noQuorum(seen.status().membership().electorate());
         }
-        ApplyGate gate = state.gate();
-        String stopped = gate == null ? null : gate.unready();
-        if (stopped != null) {
-            return Reason.of(stopped);
-        }
-        if (divergence != null
-                && state.standing().kind() == ReplicaStanding.Kind.STOPPED
-                && state.standing().isDisputed()) {
-            return new Reason(
-                    NOT_READY, "no entry is committed, because too few members follow the log: " + divergence);
+        reason = ofStop(state, divergence);
+        if (reason != null) {
+            return reason;
         }
         if (!seen.recovered()) {
             return new Reason(
@@ -141,6 +134,20 @@ public final class Readiness {
                 NOT_READY,
                 "not caught up: index " + state.applied() + " is applied, the leader has committed "
                         + seen.status().leaderCommit() + ", behind for " + lagMillis + " ms");
+    }
+
+    private static @Nullable Reason ofStop(GroupStateMachine state, @Nullable String divergence) {
+        ApplyGate gate = state.gate();
+        String stopped = gate == null ? null : gate.unready();
+        if (stopped != null) {
+            return Reason.of(stopped);
+        }
+        ReplicaStanding own = state.standing();
+        if (divergence != null && own.kind() == ReplicaStanding.Kind.STOPPED && own.isDisputed()) {
+            return new Reason(
+                    NOT_READY, "no entry is committed, because too few members follow the log: " + divergence);
+        }
+        return null;
     }
 
     /**
