@@ -35,6 +35,11 @@ public final class ArgumentsCodec {
         return parameters.stream().map(TypeCodec::shape).toList();
     }
 
+    /** Returns the codecs of the parameters, in order. */
+    public List<TypeCodec<?>> codecs() {
+        return List.copyOf(parameters);
+    }
+
     /** Returns the number of parameters. */
     public int count() {
         return parameters.size();

@@ -1,0 +1,206 @@
+package io.muster.codec;
+
+import io.muster.codec.StoredType.Kind;
+import io.muster.codec.StoredType.Part;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Describes the types with which one build writes its values. The encoding has no type tags, so only a comparison of
+ * two descriptions shows that a build would give stored bytes another meaning. Immutable.
+ *
+ * <pre>
+ * description = int count, type, ..., int count, (str place, int count, int position, ...), ...
+ * type        = str kind, str name, int count, int position, ..., int count, (str accepted, str name, int position),
+ * ...
+ * </pre>
+ */
+public final class StoredTypes {
+    private final List<StoredType> types;
+    private final SortedMap<String, List<Integer>> places;
+
+    private StoredTypes(List<StoredType> types, SortedMap<String, List<Integer>> places) {
+        this.types = List.copyOf(types);
+        this.places = places;
+    }
+
+    /**
+     * Describes the types of some places.
+     *
+     * @param places the codec of each field, or the codecs of each method's arguments, under each accepted name
+     */
+    public static StoredTypes of(SortedMap<String, List<TypeCodec<?>>> places) {
+        Builder builder = new Builder();
+        SortedMap<String, List<Integer>> positions = new TreeMap<>();
+        places.forEach((place, codecs) -> positions.put(
+                place,
+                codecs.stream().map(codec -> builder.visit(codec.shape())).toList()));
+        return new StoredTypes(builder.types, positions);
+    }
+
+    /**
+     * Returns the parts whose values, written with these types, a reader could decode with another meaning. A change
+     * that converts the values is not listed, and neither is one that decoding refuses.
+     *
+     * @return at most 20 texts such as {@code Order.due from LocalDateTime to Instant}
+     */
+    public List<String> misreadBy(StoredTypes reader) {
+        Misreadings found = new Misreadings(types, reader.types);
+        places.forEach((place, written) -> {
+            List<Integer> read = reader.places.get(place);
+            // Decoding refuses another number of arguments.
+            if (read != null && read.size() == written.size()) {
+                for (int i = 0; i < written.size(); i++) {
+                    found.compare(place, written.get(i), read.get(i));
+                }
+            }
+        });
+        return found.texts();
+    }
+
+    /** Returns the encoded description. Equal builds give equal bytes. */
+    public byte[] encode() {
+        Packer out = new Packer();
+        out.integer(types.size());
+        for (StoredType type : types) {
+            out.string(type.kind().name());
+            out.string(type.name());
+            writePositions(out, type.elements());
+            out.integer(type.parts().size());
+            type.parts().forEach((accepted, part) -> {
+                out.string(accepted);
+                out.string(part.name());
+                out.integer(part.type());
+            });
+        }
+        out.integer(places.size());
+        places.forEach((place, positions) -> {
+            out.string(place);
+            writePositions(out, positions);
+        });
+        return out.toByteArray();
+    }
+
+    private static void writePositions(Packer out, List<Integer> positions) {
+        out.integer(positions.size());
+        positions.forEach(out::integer);
+    }
+
+    /**
+     * Decodes an untrusted description. A kind of type that only a later release knows is never reported as misread.
+     *
+     * @throws MalformedValueException if the bytes are no description
+     */
+    public static StoredTypes decode(byte[] bytes) {
+        Unpacker in = new Unpacker(bytes);
+        int count = in.integer(0, bytes.length);
+        List<StoredType> types = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            String kindName = in.string();
+            Kind kind = Stream.of(Kind.values())
+                    .filter(known -> known.name().equals(kindName))
+                    .findFirst()
+                    .orElse(Kind.OPAQUE);
+            StoredType type = new StoredType(kind, in.string(), readPositions(in, count), new TreeMap<>());
+            if (type.elements().size() < kind.elements) {
+                throw in.malformed("the element types of a " + kind + " are missing");
+            }
+            for (int left = in.integer(0, bytes.length); left > 0; left--) {
+                type.parts().put(in.string(), new Part(in.string(), in.integer(0, count - 1)));
+            }
+            types.add(type);
+        }
+        SortedMap<String, List<Integer>> places = new TreeMap<>();
+        for (int left = in.integer(0, bytes.length); left > 0; left--) {
+            places.put(in.string(), readPositions(in, count));
+        }
+        in.finish();
+        return new StoredTypes(types, places);
+    }
+
+    private static List<Integer> readPositions(Unpacker in, int types) {
+        List<Integer> positions = new ArrayList<>();
+        for (int left = in.integer(0, Integer.MAX_VALUE); left > 0; left--) {
+            positions.add(in.integer(0, types - 1));
+        }
+        return positions;
+    }
+
+    /** Lists the types of shapes. It visits parts in sorted order, so equal builds get equal lists. */
+    private static final class Builder {
+        private final List<StoredType> types = new ArrayList<>();
+        private final IdentityHashMap<Shape<?>, Integer> classes = new IdentityHashMap<>();
+        private final Map<StoredType, Integer> others = new HashMap<>();
+
+        int visit(Shape<?> shape) {
+            Integer known = classes.get(shape);
+            if (known != null) {
+                return known;
+            }
+            return switch (shape) {
+                case RecordShape record -> object(shape, record.members());
+                case ObjectShape object -> object(shape, object.members());
+                case SumShape sum -> sealed(sum);
+                case OptionalShape<?> optional -> visit(optional.inner());
+                case AtomicShape atomic -> visit(atomic.inner());
+                case EnumShape<?> constants -> add(Kind.ENUM, constants.type().getSimpleName());
+                case ArrayShape array -> add(Kind.ARRAY, array.element().getSimpleName() + "[]", array.inner());
+                case CollectionShape collection ->
+                    add(
+                            Set.class.isAssignableFrom(collection.declared()) ? Kind.SET : Kind.LIST,
+                            collection.declared().getSimpleName(),
+                            collection.inner());
+                case MapShape map -> add(Kind.MAP, map.declared().getSimpleName(), map.key(), map.inner());
+                case Scalar<?> scalar -> add(Kind.SCALAR, Scalars.nameOf(scalar));
+                case JsonLikeShape any -> add(Kind.JSON, "Object");
+                case JsonShape json -> add(Kind.JSON, "JSON");
+                default -> add(Kind.OPAQUE, "");
+            };
+        }
+
+        private int add(Kind kind, String name, Shape<?>... elements) {
+            List<Integer> positions = Stream.of(elements).map(this::visit).toList();
+            return others.computeIfAbsent(new StoredType(kind, name, positions, new TreeMap<>()), type -> {
+                types.add(type);
+                return types.size() - 1;
+            });
+        }
+
+        private int object(Shape<?> shape, Members members) {
+            Map<Names, Shape<?>> parts = new HashMap<>();
+            for (int i = 0; i < members.count(); i++) {
+                parts.put(members.member(i).names(), members.member(i).shape());
+            }
+            return addClass(shape, Kind.OBJECT, members.owner(), parts);
+        }
+
+        private int sealed(SumShape sum) {
+            Map<Names, Shape<?>> parts = new HashMap<>();
+            sum.variants().forEach((type, shape) -> parts.put(Names.of(type), shape));
+            return addClass(sum, Kind.SEALED, sum.name(), parts);
+        }
+
+        /** Visits the parts after the position of the class is known, because they may refer to it. */
+        private int addClass(Shape<?> shape, Kind kind, String name, Map<Names, Shape<?>> parts) {
+            StoredType type = new StoredType(kind, name, List.of(), new TreeMap<>());
+            int position = types.size();
+            types.add(type);
+            classes.put(shape, position);
+            SortedMap<Names, Shape<?>> sorted = new TreeMap<>(Comparator.comparing(Names::current));
+            sorted.putAll(parts);
+            sorted.forEach((names, partShape) -> {
+                Part part = new Part(names.current(), visit(partShape));
+                names.accepted().forEach(accepted -> type.parts().put(accepted, part));
+            });
+            return position;
+        }
+    }
+}
