@@ -115,7 +115,7 @@ final class JsonLikeShape implements Shape<Object> {
             case STRING -> in.string();
             case MAP -> maps.read(in);
             case ARRAY -> readArray(in);
-            case BINARY, OTHER -> throw in.malformed("a JSON-like value expected");
+            case BINARY, OTHER -> throw MalformedValueException.mismatch(in, "a JSON-like value expected");
         };
     }
 

@@ -15,6 +15,12 @@ public final class MalformedValueException extends RuntimeException {
     private final long position;
     private final boolean local;
 
+    /** Whether the bytes look like a value of another type, and the message lacks the remedy for that. */
+    private boolean mismatch;
+
+    /** The innermost member that was being decoded, or null. */
+    private @Nullable String member;
+
     MalformedValueException(long position, String reason) {
         this(position, reason, null, false);
     }
@@ -29,6 +35,30 @@ public final class MalformedValueException extends RuntimeException {
         this.local = local;
     }
 
+    /** Returns the failure for bytes that a value of another type may have. */
+    static MalformedValueException mismatch(Unpacker in, String reason) {
+        MalformedValueException failure = in.malformed(reason);
+        failure.mismatch = true;
+        return failure;
+    }
+
+    /** Notes the member that was being decoded, unless a member inside it is noted. */
+    MalformedValueException within(String name) {
+        if (member == null) {
+            member = name;
+        }
+        return this;
+    }
+
+    private String explained() {
+        String message = String.valueOf(getMessage());
+        // The caller knows the remedy for a value that is no member.
+        return mismatch && member != null
+                ? message + ". If the type of " + member
+                        + " has changed, restore it, or add a member with a new name and convert"
+                : message;
+    }
+
     /**
      * Converts an exception thrown while decoding into one whose message begins with {@code place}, the path of the
      * value. An I/O error of the underlying stream is rethrown unchanged, because the value is not at fault.
@@ -39,7 +69,7 @@ public final class MalformedValueException extends RuntimeException {
         }
         if (e instanceof MalformedValueException known) {
             return new MalformedValueException(
-                    place + ": " + known.getMessage(), known.position, known.getCause(), known.local);
+                    place + ": " + known.explained(), known.position, known.getCause(), known.local);
         }
         // A JSON library judges by the classes alone, apart from the zones that it looks up.
         boolean local = !(e instanceof JsonShape.RejectedException rejected) || rejected.lacksZone;

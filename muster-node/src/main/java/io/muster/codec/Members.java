@@ -294,7 +294,11 @@ final class Members {
                 Member member = list[index];
                 next = index + 1;
                 Object present = initial == null ? null : member.getter().get(initial);
-                values[index] = Objects.requireNonNullElse(in.value(member.shape(), present), NULL);
+                try {
+                    values[index] = Objects.requireNonNullElse(in.value(member.shape(), present), NULL);
+                } catch (MalformedValueException e) {
+                    throw e.within(owner + "." + member.name());
+                }
             }
         }
         in.end();

@@ -20,7 +20,7 @@ final class Scalars {
                 throw new NotEncodableException("", "a value where void is declared", "Return null");
             },
             in -> {
-                throw in.malformed("nil expected");
+                throw MalformedValueException.mismatch(in, "nil expected");
             },
             v -> Digests.NIL,
             null,
@@ -135,7 +135,7 @@ final class Scalars {
     private static UUID readUuid(Unpacker in) {
         byte[] bytes = in.binary();
         if (bytes.length != 16) {
-            throw in.malformed("16 bytes of a UUID expected, found " + bytes.length);
+            throw MalformedValueException.mismatch(in, "16 bytes of a UUID expected, found " + bytes.length);
         }
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         return new UUID(buffer.getLong(), buffer.getLong());

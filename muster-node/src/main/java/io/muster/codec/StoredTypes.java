@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  *
  * <pre>
  * description = int count, type, ..., int count, (str place, int count, int position, ...), ...
- * type        = str kind, str name, int count, int position, ..., int count, (str accepted, str name, int position),
- * ...
+ * type        = str kind, str name, int count, int position, ..., int count, part, ...
+ * part        = str accepted name, str name, int position
  * </pre>
  */
 public final class StoredTypes {

@@ -75,7 +75,7 @@ final class SumShape implements Shape<Object> {
     @Override
     public Object read(Unpacker in) {
         if (in.array() != 2) {
-            throw in.malformed("name and body of a " + name + " expected");
+            throw MalformedValueException.mismatch(in, "name and body of a " + name + " expected");
         }
         Variant usual = packedNames.take(in);
         Object value = (usual != null ? usual : variantNamed(in)).shape().read(in);

@@ -38,7 +38,7 @@ final class TextScalars {
 
     /**
      * Returns the codec of {@code Date}. It uses the same encoding as {@code Instant}, so that a field can change
-     * between the two types.
+     * to that type.
      */
     @SuppressWarnings("unchecked") // the shape of Instant
     private static Scalar<Date> date() {

@@ -24,6 +24,8 @@ import java.util.function.Function;
  * {@link MalformedValueException}.
  */
 final class TimeScalars {
+    private static final int NANO_MAX = 999_999_999;
+
     private TimeScalars() {}
 
     static void addTo(Map<Class<?>, Shape<?>> table) {
@@ -46,12 +48,19 @@ final class TimeScalars {
     private static void instants(Map<Class<?>, Shape<?>> table) {
         table.put(
                 Instant.class,
-                TimeScalars.<Instant>many(
-                        2, v -> new long[] {v.getEpochSecond(), v.getNano()}, n -> Instant.ofEpochSecond(n[0], n[1])));
+                TimeScalars.<Instant>seconds(
+                        v -> new long[] {v.getEpochSecond(), v.getNano()}, Instant::ofEpochSecond));
         table.put(
                 Duration.class,
-                TimeScalars.<Duration>many(
-                        2, v -> new long[] {v.getSeconds(), v.getNano()}, n -> Duration.ofSeconds(n[0], n[1])));
+                TimeScalars.<Duration>seconds(v -> new long[] {v.getSeconds(), v.getNano()}, Duration::ofSeconds));
+    }
+
+    /** The factories carry excess nanoseconds into the seconds. Only a value of another type can have those. */
+    private static <T> Scalar<T> seconds(Function<T, long[]> to, FromSeconds<T> from) {
+        return tuple(2, to, in -> {
+            in.tuple(2);
+            return from.of(in.integer(), in.integer(0, NANO_MAX));
+        });
     }
 
     private static void locals(Map<Class<?>, Shape<?>> table) {
@@ -108,6 +117,10 @@ final class TimeScalars {
         T of(long value);
     }
 
+    private interface FromSeconds<T> {
+        T of(long seconds, long nanos);
+    }
+
     private interface ToLong<T> {
         long of(T value);
     }
@@ -117,6 +130,10 @@ final class TimeScalars {
     }
 
     private static <T> Scalar<T> many(int count, Function<T, long[]> to, Function<long[], T> from) {
+        return tuple(count, to, in -> from.apply(readNumbers(in, count, count)));
+    }
+
+    private static <T> Scalar<T> tuple(int count, Function<T, long[]> to, Function<Unpacker, T> reader) {
         return Scalar.of(
                 (out, v) -> {
                     out.tuple(count);
@@ -124,7 +141,7 @@ final class TimeScalars {
                         out.integer(number);
                     }
                 },
-                in -> from.apply(readNumbers(in, count, count)),
+                reader,
                 v -> Digests.of(to.apply(v)));
     }
 

@@ -181,6 +181,9 @@ public final class TypeCodec<T> {
     T refill(Unpacker in, @Nullable Object initial) {
         try {
             return (T) in.value((Shape<Object>) shape, initial);
+        } catch (MalformedValueException e) {
+            // The message begins with the path of the field.
+            throw MalformedValueException.of(where, in, e.within("this field"));
         } catch (RuntimeException e) {
             throw MalformedValueException.of(where, in, e);
         }

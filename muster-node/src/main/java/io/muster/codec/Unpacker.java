@@ -154,7 +154,8 @@ public final class Unpacker {
 
     private MalformedValueException unexpected(String wanted, int format) {
         at--;
-        return malformed(wanted + " expected, found format 0x" + Integer.toHexString(format));
+        return MalformedValueException.mismatch(
+                this, wanted + " expected, found format 0x" + Integer.toHexString(format));
     }
 
     /** Consumes the next value and returns true if it is nil (MessagePack's null). Otherwise, returns false. */
@@ -235,7 +236,7 @@ public final class Unpacker {
     public int integer(int min, int max) {
         long value = integer();
         if (value < min || value > max) {
-            throw malformed("integer " + value + " outside " + min + " to " + max);
+            throw MalformedValueException.mismatch(this, "integer " + value + " outside " + min + " to " + max);
         }
         return (int) value;
     }
@@ -308,7 +309,7 @@ public final class Unpacker {
     public void tuple(int count) {
         int found = arrayHead();
         if (found != count) {
-            throw malformed(count + " elements expected, found " + found);
+            throw MalformedValueException.mismatch(this, count + " elements expected, found " + found);
         }
     }
 

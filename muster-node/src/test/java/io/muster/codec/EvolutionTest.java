@@ -101,7 +101,10 @@ class EvolutionTest {
         assertEquals(new B(7), reread(A.class, new A(7), B.class));
         MalformedValueException e =
                 assertThrows(MalformedValueException.class, () -> reread(A.class, new A(1L << 40), B.class));
-        assertEquals("reader: at byte 12: integer 1099511627776 outside -2147483648 to 2147483647", e.getMessage());
+        assertEquals(
+                "reader: at byte 12: integer 1099511627776 outside -2147483648 to 2147483647. If the type of B.n has"
+                        + " changed, restore it, or add a member with a new name and convert",
+                e.getMessage());
     }
 
     record Ordered(String first, int second) {}
