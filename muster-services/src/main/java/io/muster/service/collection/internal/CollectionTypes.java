@@ -45,8 +45,8 @@ public final class CollectionTypes {
     private final WaitingWork waiting;
     private final Map<List<Type>, Shape> shapes = new ConcurrentHashMap<>();
 
-    /** The stored type of a collection, and the function that makes a view of one. */
-    record Shape(String type, Function<DataAccess, ReplicatedObject<?>> view) {}
+    /** The stored type of a collection, the check of its classes, and the function that makes a view of one. */
+    record Shape(String type, TypeCheck check, Function<DataAccess, ReplicatedObject<?>> view) {}
 
     /** Creates an instance that only checks types. */
     public CollectionTypes() {
@@ -87,7 +87,7 @@ public final class CollectionTypes {
         String name = Objects.requireNonNull(KINDS.get(kind));
         if (arguments.length == 0) {
             Element<Long> numbers = new Element<>(codecs, waiting, Long.class, "value");
-            return new Shape(name, access -> switch (name) {
+            return new Shape(name, numbers.checkWith(numbers), access -> switch (name) {
                 case "ids" -> new IdView(access);
                 case "latch" -> new LatchView(access);
                 case "barrier" -> new BarrierView(access);
@@ -111,6 +111,7 @@ public final class CollectionTypes {
 
         return new Shape(
                 name + "<" + (arguments.length == 2 ? first.name() + "," : "") + last.name() + ">",
+                first.checkWith(last),
                 access -> switch (name) {
                     case "map" -> new MapView<>(new Keys<>(access, first), new Slots<>(access, last));
                     case "set" -> new SetView<>(new MapView<>(new Keys<>(access, first), new Slots<>(access, flags)));

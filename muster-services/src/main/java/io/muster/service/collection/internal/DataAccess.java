@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param space the bound of all collections together
  * @param name the name of the collection
  * @param type its kind and the names of its types
+ * @param stored refuses the collection if this build would misread its values
  * @param level the consistency of reads
  * @param writable false for a read-only view
  * @param maxSize the size beyond which a write to a map evicts entries
@@ -38,6 +39,7 @@ record DataAccess(
         DataSpace space,
         String name,
         String type,
+        TypeCheck stored,
         Consistency level,
         boolean writable,
         int maxSize) {
@@ -49,14 +51,14 @@ record DataAccess(
     private static final Duration TTL_MAX = Duration.ofDays(36_525);
 
     DataAccess readOnly() {
-        return new DataAccess(group, table, reads, waiters, guard, space, name, type, level, false, maxSize);
+        return new DataAccess(group, table, reads, waiters, guard, space, name, type, stored, level, false, maxSize);
     }
 
     DataAccess bounded(int size) {
         if (size < 1) {
             throw new IllegalArgumentException("a size bound of " + size + " for '" + name + "': use 1 or more");
         }
-        return new DataAccess(group, table, reads, waiters, guard, space, name, type, level, writable, size);
+        return new DataAccess(group, table, reads, waiters, guard, space, name, type, stored, level, writable, size);
     }
 
     DataAccess at(Consistency other) {
@@ -64,7 +66,7 @@ record DataAccess(
             throw new IllegalArgumentException(
                     "a collection cannot be read at level " + other + ": use LINEARIZABLE, LEASE or LOCAL");
         }
-        return new DataAccess(group, table, reads, waiters, guard, space, name, type, other, writable, maxSize);
+        return new DataAccess(group, table, reads, waiters, guard, space, name, type, stored, other, writable, maxSize);
     }
 
     /**
@@ -90,6 +92,7 @@ record DataAccess(
     }
 
     private DataQuery.@Nullable Found read(DataQuery query, DataReads.Expiry expiry) {
+        stored.beforeRead();
         DataReads.Answer answer = reads.read(level, new DataReads.Read(name, type, query, expiry));
         guard.require(name, answer.claims());
         if (answer.otherType() != null) {
@@ -162,6 +165,8 @@ record DataAccess(
 
     DataReply write(DataCommand.Typed command, WriteOptions options) {
         checkWritable();
+        // A command may remove a value and return it, so the check cannot wait for the decoder.
+        stored.beforeRead();
         DataReply reply = guard.write(withBound(command), options);
         if (reply instanceof DataReply.WrongType wrong) {
             throw wrongType(wrong.type());
@@ -209,6 +214,7 @@ record DataAccess(
 
     /** Refuses an entry that does not fit. A replacement counts only by its growth. */
     void admit(Bytes key, Bytes value) {
+        stored.beforeWrite();
         long weight = (long) DataTable.ENTRY_OVERHEAD + key.size() + value.size();
         if (!space.fits(weight)) {
             Bytes old =
@@ -218,6 +224,7 @@ record DataAccess(
     }
 
     void admit(long growth) {
+        stored.beforeWrite();
         space.admit(growth);
     }
 

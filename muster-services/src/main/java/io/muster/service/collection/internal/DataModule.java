@@ -123,6 +123,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                         running().space(),
                         Names.check("collection", name),
                         shape.type(),
+                        shape.check().of(name, shape.type()),
                         Consistency.LINEARIZABLE,
                         true,
                         DataAccess.UNBOUNDED));

@@ -10,12 +10,14 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.UserValues;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.builds.WaitingWork;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -86,6 +88,15 @@ final class Element<T> {
 
     String name() {
         return name;
+    }
+
+    /** Returns the check of the collections that have these keys and values. */
+    TypeCheck checkWith(Element<?> values) {
+        return new TypeCheck(
+                builds,
+                mayChange || values.mayChange
+                        ? StoredPlace.of(name, Map.of("an element", List.of(codec, values.codec)))
+                        : null);
     }
 
     Bytes encode(T value) {

@@ -133,6 +133,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     /** Replaces an element. Only its growth counts against the bound of all collections. */
     private DataReply replace(int index, @Nullable Bytes expected, Bytes value) {
+        access.stored().beforeWrite();
         if (!access.space().fits(value.size())) {
             access.admit((long) value.size() - stored(index).size());
         }

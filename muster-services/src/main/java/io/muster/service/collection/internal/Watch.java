@@ -67,6 +67,7 @@ final class Watch<K, V> implements Subscriber {
             Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
         Watch<K, V> watch = new Watch<>(slots, only, keys, watcher);
         DataAccess access = slots.access();
+        access.stored().beforeRead();
         if (access.group().onClient()) {
             access.guard().refresh(access.name());
             access.guard().check(access.name());
@@ -131,6 +132,7 @@ final class Watch<K, V> implements Subscriber {
         }
         try {
             checkClaims();
+            access.stored().beforeRead();
             report.run();
         } catch (Throwable e) {
             UserFailures.log(Level.WARNING, "MUSTER-0834 a watcher of '" + access.name() + "' failed", e);

@@ -72,7 +72,8 @@ final class Delivery implements Activation.Job {
         }
         Activation.UnreadableState known = entity.unreadableState;
         if (known != null
-                && worker.registry().waiting().builds().outdated()
+                && (known.reason().isRetyped()
+                        || worker.registry().waiting().builds().outdated())
                 && Waits.left(worker.host(), known.recheckAt()).isPositive()) {
             // Running the call again would only repeat what it does before it reads the state.
             worker.hold(entity, known.reason());

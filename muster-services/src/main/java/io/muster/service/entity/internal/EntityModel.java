@@ -1,13 +1,16 @@
 package io.muster.service.entity.internal;
 
 import io.muster.MusterConfig;
+import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.Codecs;
 import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.builds.Definition;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.spi.Telemetry;
 import java.lang.reflect.Method;
@@ -113,21 +116,32 @@ public final class EntityModel {
                     : method.getGenericReturnType();
             String[] names =
                     Stream.of(method.getParameters()).map(Parameter::getName).toArray(String[]::new);
+            ArgumentsCodec arguments =
+                    codecs.arguments(method, variables.resolve(method.getGenericParameterTypes()), names, where);
+            TypeCodec<Object> results =
+                    result == void.class ? null : codecs.of(variables.resolve(result), where + ": result");
             RpcMethod checked = new RpcMethod(
                     name,
                     method,
                     rpc,
                     component,
-                    codecs.arguments(method, variables.resolve(method.getGenericParameterTypes()), names, where),
-                    result == void.class ? null : codecs.of(variables.resolve(result), where + ": result"),
+                    arguments,
+                    results,
                     codecs.failures(List.<Class<?>>of(method.getExceptionTypes()), where),
-                    rpc.sql() && transactional(method));
+                    rpc.sql() && transactional(method),
+                    rpc.persisted() ? place(name, arguments, results) : null);
             method.setAccessible(true);
             byName.put(name, checked);
             byMethod.put(method, checked);
         } catch (NotEncodableException e) {
             problems.error(1645, where, String.valueOf(e.getMessage()));
         }
+    }
+
+    private StoredPlace place(String method, ArgumentsCodec arguments, @Nullable TypeCodec<Object> result) {
+        return StoredPlace.of(
+                "the calls of '" + type.name() + "." + method + "'",
+                Map.of("an argument", arguments.codecs(), "the result", result == null ? List.of() : List.of(result)));
     }
 
     /** A method that implements a generic one has a bridge with the declared parameters and the same annotations. */

@@ -8,6 +8,7 @@ import io.muster.service.entity.EntityType;
 import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.UserFailures;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.WaitingWork;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -24,11 +25,14 @@ import org.jspecify.annotations.Nullable;
 final class EntityRegistry {
     private final Map<String, EntityModel> models = new ConcurrentHashMap<>();
     private final Map<Class<?>, TypeCodec<Object>> stateCodecs = new ConcurrentHashMap<>();
+    private final Map<StateClass, StoredPlace> statePlaces = new ConcurrentHashMap<>();
     private final AtomicInteger instances = new AtomicInteger();
     private final Codecs codecs = new Codecs();
     private final List<Consumer<EntityTypeRegistered>> listeners = new CopyOnWriteArrayList<>();
     private final CallContexts contexts;
     private final WaitingWork waiting;
+
+    private record StateClass(String entityType, Class<?> type) {}
 
     EntityRegistry(CallContexts contexts, WaitingWork waiting) {
         this.contexts = contexts;
@@ -101,6 +105,13 @@ final class EntityRegistry {
     TypeCodec<Object> stateCodec(Class<?> type) {
         TypeCodec<Object> known = stateCodecs.get(type);
         return known != null ? known : newStateCodec(type);
+    }
+
+    /** Returns the saved states of all entities of a type, as a class reads them. */
+    StoredPlace statePlace(String entityType, Class<?> type) {
+        TypeCodec<Object> codec = stateCodec(type);
+        return statePlaces.computeIfAbsent(
+                new StateClass(entityType, type), absent -> StoredPlace.of("the state of '" + entityType + "'", codec));
     }
 
     private synchronized TypeCodec<Object> newStateCodec(Class<?> type) {

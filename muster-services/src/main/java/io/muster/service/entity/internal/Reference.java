@@ -157,6 +157,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
             throw misuse(called.getName() + " of " + address + " cannot be called: add @Rpc to it");
         }
         service.registry().waiting().builds().announce();
+        method.beforeCall(service.registry().waiting().builds());
         return new Recorded(method, method.encodeArguments(arguments == null ? new Object[0] : arguments));
     }
 

@@ -14,6 +14,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param result the codec of its result or of the elements of its stream; null if it is void
  * @param failures the codec of its exceptions
  * @param transactional whether its implementation has {@code @Transactional}
+ * @param place the stored calls and results; null if the method is not persisted
  */
 record RpcMethod(
         String name,
@@ -39,7 +41,8 @@ record RpcMethod(
         ArgumentsCodec arguments,
         @Nullable TypeCodec<Object> result,
         FailureCodec failures,
-        boolean transactional) {
+        boolean transactional,
+        @Nullable StoredPlace place) {
     /** The largest arguments, result, element or saved state. */
     static final int BYTES_MAX = 256 << 10;
 
@@ -63,6 +66,13 @@ record RpcMethod(
                 && Stream.of(method.getExceptionTypes()).anyMatch(type -> type.isInstance(thrown));
     }
 
+    /** Throws {@link Unreadable} if this node would misread the stored calls or results, and else records its types. */
+    void beforeCall(Builds builds) {
+        if (place != null) {
+            builds.beforeWrite(place);
+        }
+    }
+
     Bytes encodeArguments(@Nullable Object[] values) {
         try {
             return bounded(arguments.encode(values), "arguments", name);
@@ -75,10 +85,11 @@ record RpcMethod(
     /**
      * Returns the decoded arguments, or null if they are malformed.
      *
-     * @throws Unreadable if they have a part that only a newer build can read
+     * @throws Unreadable if this node would misread them, or lose a part of them
      */
     @Nullable
     Object @Nullable [] requireWhole(Builds builds, Bytes encoded) {
+        beforeCall(builds);
         try {
             return builds.read(() -> arguments.decode(encoded.array()));
         } catch (MalformedValueException notNewer) {

@@ -214,13 +214,21 @@ final class Turn {
         }
         TypeCodec<Object> codec = worker.registry().stateCodec(type);
         try {
+            worker.registry()
+                    .waiting()
+                    .builds()
+                    .beforeRead(worker.registry().statePlace(address().type(), type));
             return Optional.ofNullable(
                     (S) worker.registry().waiting().builds().<@Nullable Object>read(() -> codec.decode(bytes.array())));
         } catch (Unreadable newer) {
-            unreadable = newer;
-            worker.reportWaiting(address(), newer.need(), newer.lacking());
-            throw newer;
+            throw held(newer);
         }
+    }
+
+    private Unreadable held(Unreadable reason) {
+        unreadable = reason;
+        worker.reportWaiting(address(), reason.need(), reason.lacking());
+        return reason;
     }
 
     /** Returns why this turn could not read the saved state, or null. Such a turn must have no outcome. */
@@ -230,6 +238,14 @@ final class Turn {
     }
 
     void save(Class<?> type, Object state) {
+        try {
+            worker.registry()
+                    .waiting()
+                    .builds()
+                    .beforeWrite(worker.registry().statePlace(address().type(), type));
+        } catch (Unreadable retyped) {
+            throw held(retyped);
+        }
         replaceState(RpcMethod.bounded(worker.registry().stateCodec(type).encode(state), "state", address()));
     }
 

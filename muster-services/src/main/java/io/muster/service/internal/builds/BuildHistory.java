@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The definitions that the cluster's builds have had, each with the time at which its first node started. The order of
@@ -24,6 +25,12 @@ final class BuildHistory {
     /** Half of what a request between nodes can carry. */
     private static final int WEIGHT_MAX = 512 << 10;
 
+    /** The share of stored types, which leaves room for the classes of several builds. */
+    private static final int TYPES_WEIGHT_MAX = 256 << 10;
+
+    /** Limits what names that a program generates, such as one collection for each user, take of that share. */
+    private static final int PLACES_PER_TYPE_MAX = 100;
+
     private final Map<Definition, Long> firstSeen = new LinkedHashMap<>();
     private final Map<Long, Long> codeFirstSeen = new HashMap<>();
     private final Set<Definition> own = new LinkedHashSet<>();
@@ -34,7 +41,13 @@ final class BuildHistory {
                     each -> codeFirstSeen.getOrDefault(each.code(), Long.MAX_VALUE))
             .thenComparingLong(each -> firstSeen.getOrDefault(each, Long.MAX_VALUE));
 
-    private long revision;
+    /** The records of stored types, by the name of the definition and by the description. */
+    private Map<String, List<Definition>> typesByPlace = Map.of();
+
+    private Map<List<String>, Long> placesByTypes = Map.of();
+    private long typesWeight;
+
+    private volatile long revision;
 
     /** A definition with the time of its first node's start, in milliseconds since 1970. */
     record Entry(Definition definition, long since) {}
@@ -64,9 +77,34 @@ final class BuildHistory {
             codeFirstSeen.merge(entry.definition().code(), entry.since(), Math::min);
         }
         forgetOldest();
+        indexTypes();
         verdicts.clear();
         // What was forgotten at once is no change, or two nodes would send it back and forth.
-        revision += news.stream().anyMatch(entry -> firstSeen.containsKey(entry.definition())) ? 1 : 0;
+        revision = revision + (news.stream().anyMatch(entry -> firstSeen.containsKey(entry.definition())) ? 1 : 0);
+    }
+
+    private void indexTypes() {
+        List<Definition> all =
+                firstSeen.keySet().stream().filter(Definition::isStoredTypes).toList();
+        typesByPlace = all.stream().collect(Collectors.groupingBy(Definition::name));
+        placesByTypes = all.stream().collect(Collectors.groupingBy(Definition::members, Collectors.counting()));
+        typesWeight = all.stream().mapToLong(Definition::weight).sum();
+    }
+
+    /** Returns the records of all types that were written to the place of one such record. */
+    synchronized List<Definition> writtenTypes(Definition place) {
+        return typesByPlace.getOrDefault(place.name(), List.of());
+    }
+
+    /** Records the types that this node writes to a place. Returns false if they are known, or if there is no room. */
+    synchronized boolean addTypes(Definition types, long started) {
+        if (firstSeen.containsKey(types)
+                || typesWeight + types.weight() > TYPES_WEIGHT_MAX
+                || placesByTypes.getOrDefault(types.members(), 0L) >= PLACES_PER_TYPE_MAX) {
+            return false;
+        }
+        merge(new Entries(List.of(new Entry(types, started))));
+        return true;
     }
 
     private void forgetOldest() {
@@ -74,7 +112,10 @@ final class BuildHistory {
         if (excess <= 0) {
             return;
         }
-        for (Definition oldest : firstSeen.keySet().stream().sorted(byAge).toList()) {
+        // Stored values outlive the build that has written them, so their types are forgotten last.
+        Comparator<Definition> order =
+                Comparator.comparing(Definition::isStoredTypes).thenComparing(byAge);
+        for (Definition oldest : firstSeen.keySet().stream().sorted(order).toList()) {
             if (excess > 0 && !own.contains(oldest)) {
                 excess -= oldest.weight();
                 firstSeen.remove(oldest);
@@ -92,7 +133,7 @@ final class BuildHistory {
     }
 
     /** Returns a number that grows with each change, and is 0 for an empty history. */
-    synchronized long revision() {
+    long revision() {
         return revision;
     }
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,6 +55,14 @@ public final class Builds {
     /** For each loss that the members were asked about, when they are asked again. */
     private final Map<String, Long> doubts = new ConcurrentHashMap<>();
 
+    /** The needs that the types of this node's places meet. */
+    private final Set<Definition> ownTypes = ConcurrentHashMap.newKeySet();
+
+    /** Whether this node has had the history of the members since its start, and else when it asks them again. */
+    private volatile boolean caughtUp;
+
+    private volatile long nextCatchUp;
+
     private volatile @Nullable Started started;
     private volatile long nextPull;
     private int pulls;
@@ -70,6 +79,7 @@ public final class Builds {
         file.load(history);
         long since = Math.max(node.host().clock().millis(), history.latestTime() + 1);
         Started now = new Started(node, file, new Driver(node.host(), "muster-builds"), since);
+        nextCatchUp = node.host().nanoTime();
         started = now;
         if (node.config().client()) {
             nextPull = node.host().nanoTime();
@@ -107,6 +117,80 @@ public final class Builds {
             defined.accumulateAndGet(history.revision(), Math::max);
             now.driver().wake();
         }
+    }
+
+    /**
+     * Checks that this node can read what other builds have written to a place. The first call may wait a second.
+     *
+     * @throws Unreadable if this node would misread such a value
+     */
+    public void beforeRead(StoredPlace place) {
+        Started now = started;
+        if (now == null) {
+            return;
+        }
+        catchUp(now);
+        long revision = history.revision();
+        if (place.checkedAt == revision) {
+            return;
+        }
+        Definition own = place.definition();
+        ownTypes.add(own.asTypesNeed());
+        for (Definition written : history.writtenTypes(own)) {
+            Optional<String> change = place.misread(written);
+            if (change.isPresent()) {
+                throw Unreadable.retyped(written.asTypesNeed(), place.name(), change.get());
+            }
+        }
+        place.checkedAt = revision;
+    }
+
+    /**
+     * Like {@link #beforeRead}, and then records that the place holds values of this node's types. A build that is
+     * refused therefore leaves no record. Includes {@link #announce}.
+     */
+    public void beforeWrite(StoredPlace place) {
+        Started now = started;
+        if (now == null) {
+            return;
+        }
+        announce();
+        beforeRead(place);
+        long revision = history.revision();
+        // A record cannot be withdrawn, so a node that may lack an earlier one leaves it to a later write.
+        if (caughtUp && place.recordedAt != revision) {
+            if (history.addTypes(place.definition(), now.since())) {
+                defined.accumulateAndGet(history.revision(), Math::max);
+                now.driver().wake();
+                announce();
+            }
+            place.recordedAt = revision;
+        }
+    }
+
+    /** Fetches the history once, because a client or a new member starts without it. */
+    private void catchUp(Started now) {
+        if (caughtUp) {
+            return;
+        }
+        MusterNode node = now.node();
+        if (!hasHeardMembers(node) && !Waits.left(node.host(), nextCatchUp).isPositive()) {
+            CompletableFuture<?>[] answers =
+                    others(node).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new);
+            Waits.doneUninterruptibly(node.host(), CompletableFuture.allOf(answers), ASK);
+            // Local reads go on without a quorum, and must not wait each time.
+            nextCatchUp = Waits.deadline(node.host(), answers.length == 0 ? Duration.ZERO : ASK_AGAIN);
+        }
+        if (hasHeardMembers(node)) {
+            caughtUp = true;
+        }
+    }
+
+    private boolean hasHeardMembers(MusterNode node) {
+        return !delivered.isEmpty()
+                || (others(node).isEmpty()
+                        && node.glance(node.groups().getFirst()).members().stream()
+                                .anyMatch(member -> member.id().equals(node.id())));
     }
 
     /**
@@ -150,7 +234,7 @@ public final class Builds {
 
     /** Returns whether this node has what some work needs. */
     public boolean has(Definition need) {
-        return history.has(need);
+        return history.has(need) || ownTypes.contains(need);
     }
 
     /** Returns whether a newer build than this node's has run in the cluster. */

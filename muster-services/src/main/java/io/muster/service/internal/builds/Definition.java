@@ -1,5 +1,6 @@
 package io.muster.service.internal.builds;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -12,6 +13,8 @@ import java.util.List;
  * @param members the stored members or the methods, in order
  */
 public record Definition(long code, String name, int version, List<String> members) {
+    private static final String STORED_TYPES = "types of ";
+    private static final String TYPES_NEED = "types #";
 
     /** Returns the need for a version of a workflow or job. */
     public static Definition workflow(String name, int version) {
@@ -21,6 +24,24 @@ public record Definition(long code, String name, int version, List<String> membe
     /** Returns the need for methods of an entity type. */
     public static Definition entity(String name, List<String> methods) {
         return new Definition(0, "entity " + name, 0, methods);
+    }
+
+    /** Returns the record that a place holds values of some types; see {@link StoredPlace}. No jar declares it. */
+    static Definition storedTypes(String place, String description) {
+        return new Definition(0, STORED_TYPES + place, 0, List.of(description));
+    }
+
+    boolean isStoredTypes() {
+        return name.startsWith(STORED_TYPES) && members.size() == 1;
+    }
+
+    /** Returns the need for the types of a {@link #storedTypes} record, in whichever place. */
+    Definition asTypesNeed() {
+        return new Definition(0, TYPES_NEED + members.hashCode(), 0, List.of());
+    }
+
+    boolean isTypesNeed() {
+        return name.startsWith(TYPES_NEED);
     }
 
     boolean isClass() {
@@ -38,6 +59,9 @@ public record Definition(long code, String name, int version, List<String> membe
 
     /** Returns an upper bound of the encoded size. */
     int weight() {
+        if (isStoredTypes()) {
+            return 80 + 3 * name.length() + members.getFirst().getBytes(StandardCharsets.UTF_8).length;
+        }
         return 80
                 + 3 * name.length()
                 + members.stream().mapToInt(member -> 3 + 3 * member.length()).sum();

@@ -2,27 +2,49 @@ package io.muster.service.internal.builds;
 
 import io.muster.ServiceException;
 
-/** Thrown instead of returning a value without a part that a newer build has written. */
+/** Thrown instead of losing a part that a newer build has written, or misreading a value of another type. */
 public final class Unreadable extends ServiceException {
 
     private static final long serialVersionUID = 1L;
 
     private final transient Definition need;
     private final String part;
+    private final String lacking;
 
     Unreadable(Definition need, String part) {
-        super(
-                "MUSTER-0971",
-                Reason.UNAVAILABLE,
+        this(
+                need,
+                part,
+                "a newer build that can read its data (" + part + ")",
                 "a newer build has written a value that this node cannot read whole (" + part
                         + "): use a node of that build. To discard a field, name it in @Dropped");
+    }
+
+    private Unreadable(Definition need, String part, String lacking, String message) {
+        super("MUSTER-0971", Reason.UNAVAILABLE, message);
+        this.lacking = lacking;
         this.need = need;
         this.part = part;
+    }
+
+    /** Returns the refusal of a place whose values this node would misread. */
+    static Unreadable retyped(Definition need, String place, String change) {
+        return new Unreadable(
+                need,
+                change,
+                "a build with the stored types of " + place + " (this one changes " + change + ")",
+                "this build would misread " + place + ", because it changes " + change
+                        + ". Restore the type, or use a new name and convert the values");
     }
 
     /** Returns what a node must have to read the value. */
     public Definition need() {
         return need;
+    }
+
+    /** Returns whether the cause is a changed type, and not a newer build. */
+    public boolean isRetyped() {
+        return need.isTypesNeed();
     }
 
     /** Returns the member that would be lost, or why the value cannot be decoded. */
@@ -32,6 +54,6 @@ public final class Unreadable extends ServiceException {
 
     /** Returns what the work waits for, as a phrase. */
     public String lacking() {
-        return "a newer build that can read its data (" + part + ")";
+        return lacking;
     }
 }

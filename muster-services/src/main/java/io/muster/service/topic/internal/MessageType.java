@@ -9,9 +9,11 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.UserValues;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StoredPlace;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stored name and the codec of the messages of a topic.
@@ -20,8 +22,13 @@ import java.util.function.Function;
  * @param name the name by which a use with another type is noticed
  * @param codec encodes at the publisher and decodes at the consumer
  * @param builds refuses a message that only a newer build can read whole
+ * @param place the durable topic that stores the messages, or null
  */
-public record MessageType<T>(String name, TypeCodec<T> codec, Builds builds) {
+public record MessageType<T>(
+        String name,
+        TypeCodec<T> codec,
+        Builds builds,
+        @Nullable StoredPlace place) {
     static final int BYTES_MAX = 256 << 10;
 
     /** The names of a topic and a consumer are joined to the name of a lock. */
@@ -36,7 +43,15 @@ public record MessageType<T>(String name, TypeCodec<T> codec, Builds builds) {
         Type boxed = UserValues.boxed(type);
         TypeCodec<T> codec = UserValues.codec(new Codecs(), boxed, "the message");
         builds.define(codec.outlines());
-        return new MessageType<>(TypeNames.of(boxed), codec, builds);
+        return new MessageType<>(TypeNames.of(boxed), codec, builds, null);
+    }
+
+    /** Returns this type as that of a durable topic, which is refused if this build would misread its messages. */
+    MessageType<T> storedIn(String topic) {
+        // The stored name covers a type that includes no class of the application.
+        return codec.outlines().isEmpty()
+                ? this
+                : new MessageType<>(name, codec, builds, StoredPlace.of("topic<" + name + "> '" + topic + "'", codec));
     }
 
     /** Returns a valid name of a topic or consumer, and otherwise throws {@link IllegalArgumentException}. */
@@ -59,11 +74,17 @@ public record MessageType<T>(String name, TypeCodec<T> codec, Builds builds) {
 
     private Bytes encode(T message, Function<T, byte[]> encoder) {
         Objects.requireNonNull(message, "a message cannot be null");
+        if (place != null) {
+            builds.beforeWrite(place);
+        }
         builds.announce();
         return UserValues.encode(() -> encoder.apply(message), name, BYTES_MAX, "a message may have 256 KiB");
     }
 
     T decode(Bytes bytes) {
+        if (place != null) {
+            builds.beforeRead(place);
+        }
         try {
             return builds.read(() -> Objects.requireNonNull(codec.decode(bytes.array())));
         } catch (MalformedValueException e) {

@@ -142,7 +142,7 @@ public final class TopicModule implements ServiceModule, Topics {
                 on.consumers,
                 on.totalMax,
                 MessageType.checkName("topic", name),
-                type(type));
+                type(type).storedIn(name));
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class TopicModule implements ServiceModule, Topics {
     /** Checks and encodes a message. It needs no quorum. */
     @SuppressWarnings("unchecked") // built from the type of this topic
     public <T> StoredPublication prepare(DurableTopic<T> topic, T message) {
-        MessageType<T> type = (MessageType<T>) type(topic.messageType());
+        MessageType<T> type = (MessageType<T>) type(topic.messageType()).storedIn(topic.name());
         return new StoredPublication(topic.name(), type.name(), type.encode(message));
     }
 

@@ -11,6 +11,7 @@ import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.sql.Transactions;
 import io.muster.service.workflow.ActivityOptions;
@@ -23,6 +24,7 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -41,6 +43,8 @@ public final class ActivityType implements RecordedArguments.Callee {
 
     private final String name;
     private final String argumentsLabel;
+    private final Payloads payloads;
+    private final StoredPlace place;
     private final String resultLabel;
     private final ActivityOptions options;
     private final ArgumentsCodec arguments;
@@ -84,6 +88,9 @@ public final class ActivityType implements RecordedArguments.Callee {
         this.argumentsLabel = "the arguments of " + name;
         this.resultLabel = "the result of " + name;
         this.result = payloads.codec(resultType, resultLabel);
+        this.payloads = payloads;
+        this.place = StoredPlace.of(
+                "activity '" + name + "'", Map.of("an argument", arguments.codecs(), "the result", List.of(result)));
         this.placeholder =
                 returned.isPrimitive() && returned != void.class ? Array.get(Array.newInstance(returned, 1), 0) : null;
         this.body = body;
@@ -183,6 +190,12 @@ public final class ActivityType implements RecordedArguments.Callee {
         return context.call(this, checksArguments ? context.encode(name, strict, lenient) : strict.get());
     }
 
+    /** Returns this activity, or throws {@link Unreadable} if this node would misread its arguments or results. */
+    ActivityType checked() {
+        payloads.beforeWrite(place);
+        return this;
+    }
+
     /** Runs one attempt on this thread, and returns the encoded result. */
     public Bytes attempt(Bytes encoded, Attempt context) throws Exception {
         Object value;
@@ -244,8 +257,9 @@ public final class ActivityType implements RecordedArguments.Callee {
         return placeholder;
     }
 
-    /** Throws {@link Unreadable} if the arguments have a part that only a newer build can read. */
+    /** Throws {@link Unreadable} if this node would misread the arguments, or lose a part of them. */
     public void requireWhole(Builds builds, Bytes encoded) {
+        builds.beforeWrite(place);
         try {
             var unused = builds.read(() -> arguments.decode(encoded.array()));
         } catch (MalformedValueException notNewer) {

@@ -12,7 +12,9 @@ import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
@@ -41,6 +43,7 @@ public final class Payloads {
     private final Builds builds;
     private final Map<Class<?>, TypeCodec<Object>> signalCodecs = new ConcurrentHashMap<>();
 
+    private final Map<Class<?>, StoredPlace> signalTypes = new ConcurrentHashMap<>();
     private final Set<String> sensitive = ConcurrentHashMap.newKeySet();
 
     /**
@@ -76,9 +79,32 @@ public final class Payloads {
         this.builds = builds;
     }
 
-    /** See {@link Builds#announce}. */
-    void announce() {
-        builds.announce();
+    /** See {@link Builds#beforeRead}. */
+    void beforeRead(StoredPlace place) {
+        builds.beforeRead(place);
+    }
+
+    /** See {@link Builds#beforeWrite}. */
+    void beforeWrite(StoredPlace place) {
+        builds.beforeWrite(place);
+    }
+
+    /** Encodes a signal or a request. It may throw {@link Unreadable}. */
+    Bytes signal(String name, Object value) {
+        Bytes encoded = typed("signal '" + name + "'", value);
+        builds.beforeWrite(signalPlace(name, classOf(value)));
+        return encoded;
+    }
+
+    /** The name of its class goes with a signal, so one name can have signals of several classes. */
+    private StoredPlace signalPlace(String name, Class<?> type) {
+        return signalTypes
+                .computeIfAbsent(type, same -> StoredPlace.of(name, signalCodec(type)))
+                .named("signal<" + TypeNames.of(type) + "> '" + name + "'");
+    }
+
+    private static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     }
 
     /** Returns a codec, or throws {@link IllegalArgumentException} with the remedy. */
@@ -153,13 +179,14 @@ public final class Payloads {
         }
     }
 
-    /** Throws {@link Unreadable} if a signal has a part that only a newer build can read. */
-    void requireWhole(Class<?> type, Bytes bytes) {
+    /** Throws {@link Unreadable} if this node would misread a signal, or lose a part of it. */
+    void requireWhole(String name, Class<?> type, Bytes bytes) {
         Signal signal = Signal.of(bytes);
         Class<?> sent = SignalTypes.named(signal, type).orElse(null);
         if (sent == null) {
             return;
         }
+        builds.beforeRead(signalPlace(name, sent));
         try {
             TypeCodec<Object> codec = signalCodec(sent);
             var unused = builds.<@Nullable Object>read(
@@ -171,9 +198,9 @@ public final class Payloads {
 
     /** Encodes a value by its class; {@code what} names it in messages. */
     Bytes typed(String what, Object value) {
-        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+        Class<?> type = classOf(value);
         Bytes encoded = encode(what, () -> signalCodec(type).encode(value));
-        announce();
+        builds.announce();
         return Bytes.of(SIGNALS.encode(new Signal(type.getSimpleName(), encoded, SignalTypes.formerName(type), null)));
     }
 

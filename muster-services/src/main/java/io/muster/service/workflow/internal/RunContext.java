@@ -266,7 +266,7 @@ final class RunContext implements WorkflowContext {
     }
 
     private <T extends @Nullable Object> Task<T> launch(Call call, boolean awaited) {
-        ActivityType activity = call.activity();
+        ActivityType activity = whole(call.activity()::checked);
         int slot = engine(() -> awaited
                 ? steps.awaitedActivity(activity, call.arguments())
                 : steps.activity(activity, call.arguments()));
@@ -334,7 +334,7 @@ final class RunContext implements WorkflowContext {
         if (catalog.mayArrive(childClass)) {
             throw engine(() -> steps.stall("the registration of " + childClass.getName() + " as a workflow"));
         }
-        WorkflowType child = catalog.require(childClass);
+        WorkflowType child = whole(catalog.require(childClass)::checked);
         Bytes encoded = encode(child.name(), () -> child.encodeInput(input), () -> child.encodeRecordedInput(input));
         int slot = engine(() -> steps.child(child, encoded));
         return new Step<>(slot, result -> {
@@ -379,7 +379,7 @@ final class RunContext implements WorkflowContext {
         if (compensating) {
             throw Refusals.misuse("a compensation called continueAsNew: catch the failure in the run method instead");
         }
-        nextInput = type.encodeInput(input);
+        nextInput = whole(() -> type.encodeInput(input));
         throw new Continuation();
     }
 

@@ -47,7 +47,7 @@ final class RunMessages {
 
     /** Decodes a signal or a request. */
     <T> Request<T> received(String name, Class<T> type, Bytes bytes) {
-        payloads.requireWhole(type, bytes);
+        payloads.requireWhole(name, type, bytes);
         T value = payloads.typed("signal '" + name + "'", type, bytes);
         secrets.addAll(payloads.secrets(value, bytes));
         String id = Payloads.Signal.of(bytes).request();

@@ -132,8 +132,7 @@ public final class WorkflowClient implements Workflows {
         if (idempotencyKey != null) {
             Names.check("signal's idempotency key", idempotencyKey);
         }
-        return catalog.payloads()
-                .typed("signal '" + name + "'", Objects.requireNonNull(value, "the value of a signal"));
+        return catalog.payloads().signal(name, Objects.requireNonNull(value, "the value of a signal"));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowOptions;
@@ -14,6 +15,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +32,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
     private final WorkflowOptions options;
     private final TypeCodec<Object> input;
     private final TypeCodec<Object> result;
+    private final StoredPlace place;
     private final String inputLabel;
     private final String resultLabel;
     private final Instances instances;
@@ -71,6 +75,9 @@ public final class WorkflowType implements RecordedArguments.Callee {
         this.options = options;
         this.input = catalog.payloads().codec(types[0], "the input of " + where);
         this.result = catalog.payloads().codec(types[1], "the result of " + where);
+        this.place = StoredPlace.of(
+                "workflow '" + options.name() + "'",
+                Map.of("the input", List.of(input), "the result", List.of(result)));
         this.inputLabel = "the input of workflow '" + options.name() + "'";
         this.resultLabel = "the result of workflow '" + options.name() + "'";
         this.instances = instances;
@@ -185,8 +192,14 @@ public final class WorkflowType implements RecordedArguments.Callee {
         return ending.masking(input.secrets(encodedInput.array()));
     }
 
+    /** Returns this workflow, or throws {@link Unreadable} if this node would misread its inputs or results. */
+    WorkflowType checked() {
+        catalog.payloads().beforeWrite(place);
+        return this;
+    }
+
     Bytes encodeInput(@Nullable Object value) {
-        catalog.payloads().announce();
+        catalog.payloads().beforeWrite(place);
         return Payloads.encode(inputLabel, () -> input.encode(value));
     }
 
@@ -202,6 +215,8 @@ public final class WorkflowType implements RecordedArguments.Callee {
     /** Decodes the input for the code. It may throw {@link Unreadable}. */
     @Nullable
     Object wholeInput(Bytes bytes) {
+        // The code goes on to write a result, and must not begin if it cannot.
+        catalog.payloads().beforeWrite(place);
         return catalog.payloads().decodeWhole(inputLabel, input, bytes);
     }
 
@@ -223,6 +238,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
 
     @Nullable
     Object result(Bytes bytes) {
+        catalog.payloads().beforeRead(place);
         return Payloads.decode(resultLabel, result, bytes);
     }
 }

@@ -1,0 +1,31 @@
+package io.muster.service.collection.internal;
+
+import io.muster.service.internal.builds.Builds;
+import io.muster.service.internal.builds.StoredPlace;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the classes of one collection with those that other builds have written to it.
+ *
+ * @param place null if the types include no class of the application; the stored names of the types then suffice
+ */
+record TypeCheck(Builds builds, @Nullable StoredPlace place) {
+    /** Returns the check of the collection with a name and these types. */
+    TypeCheck of(String name, String type) {
+        return place == null ? this : new TypeCheck(builds, place.named(type + " '" + name + "'"));
+    }
+
+    /** See {@link Builds#beforeRead}. */
+    void beforeRead() {
+        if (place != null) {
+            builds.beforeRead(place);
+        }
+    }
+
+    /** See {@link Builds#beforeWrite}. */
+    void beforeWrite() {
+        if (place != null) {
+            builds.beforeWrite(place);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.muster.service.internal.builds;
+
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.StoredTypes;
+import io.muster.codec.TypeCodec;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A place in which a service stores values, such as one collection, with the types that this node has for them. An
+ * instance belongs to one node, and is thread-safe.
+ */
+public final class StoredPlace {
+    private final String name;
+    private final StoredTypes types;
+    private final String encoded;
+
+    /** The latest revisions of the history at which the types were found to fit, and to need no recording. */
+    volatile long checkedAt = -1;
+
+    volatile long recordedAt = -1;
+
+    private StoredPlace(String name, StoredTypes types, String encoded) {
+        this.name = name;
+        this.types = types;
+        this.encoded = encoded;
+    }
+
+    /**
+     * Describes a place. All names are stored, and appear in messages.
+     *
+     * @param parts the codecs by the role of their values, such as "the input"
+     */
+    public static StoredPlace of(String name, Map<String, List<TypeCodec<?>>> parts) {
+        SortedMap<String, List<TypeCodec<?>>> sorted = new TreeMap<>(parts);
+        StoredTypes types = StoredTypes.of(sorted);
+        return new StoredPlace(name, types, Base64.getEncoder().encodeToString(types.encode()));
+    }
+
+    /** Describes a place that holds values of one type. */
+    public static StoredPlace of(String name, TypeCodec<?> codec) {
+        return of(name, Map.of("the value", List.of(codec)));
+    }
+
+    /** Returns another place with the same types. */
+    public StoredPlace named(String other) {
+        return new StoredPlace(other, types, encoded);
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Returns the entry of the history which says that the place holds values of these types. */
+    Definition definition() {
+        return Definition.storedTypes(name, encoded);
+    }
+
+    /** Returns the first part that these types would misread in the values of a recorded writer. */
+    Optional<String> misread(Definition written) {
+        String theirs = written.members().getFirst();
+        if (theirs.equals(encoded)) {
+            return Optional.empty();
+        }
+        try {
+            return StoredTypes.decode(Base64.getDecoder().decode(theirs)).misreadBy(types).stream()
+                    .findFirst();
+        } catch (IllegalArgumentException | MalformedValueException unknownForm) {
+            // A later release may describe types in another form. That must not stop this node.
+            return Optional.empty();
+        }
+    }
+}
