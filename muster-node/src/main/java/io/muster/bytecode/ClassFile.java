@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -239,6 +240,14 @@ public final class ClassFile {
             }
         }
         return names;
+    }
+
+    /** Returns the string constants. */
+    List<String> strings() {
+        return IntStream.range(1, constants.length)
+                .filter(constant -> tag(constant) == STRING)
+                .mapToObj(this::text)
+                .toList();
     }
 
     /** Returns the internal names in the {@code catch} clauses around a running call, innermost first. */

@@ -1,12 +1,13 @@
 /**
  * Reads the class files of loaded classes, and hashes them. {@link io.muster.bytecode.ClassFile} is the only reader.
  *
- * <p>The three hashes cover different classes. Their values are stored or compared between nodes, so none may change.
+ * <p>The hashes cover different classes. Their values are stored or compared between nodes, so none may change.
  *
  * <ul>
  *   <li>{@link io.muster.bytecode.CodeFingerprint}: all classes that code can reach.
  *   <li>{@link io.muster.bytecode.ReleaseFingerprint}: the classes in the signatures of a state machine.
  *   <li>{@link io.muster.bytecode.CodeSources}: all classes of a jar or directory.
+ *   <li>{@link io.muster.bytecode.ApplicationContent}: all classes and resources of an application and its libraries.
  * </ul>
  *
  * <p>This package is internal: it may change in any release.

@@ -1,0 +1,214 @@
+package io.muster.bytecode;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class ApplicationContentTest {
+    private static final String APPLICATION = """
+            package shop;
+            class Shop { Object rates() { return new Rates(); } }
+            class Rates { String[] files = {"rates.csv", "/limits.csv", "data", "", "application.yaml"}; int v = 19; }
+            class Plugin { int value() { return 77; } }
+            """;
+
+    @TempDir
+    Path directory;
+
+    private TestBuild build;
+
+    /** Prints the hash of the application on the system class path. */
+    static final class Print {
+        public static void main(String[] arguments) throws Exception {
+            System.out.print(
+                    ApplicationContent.of(List.of(Class.forName("shop.Shop"))).hash());
+        }
+    }
+
+    @BeforeEach
+    void compile() throws IOException {
+        build = TestBuild.empty(directory).compile(APPLICATION).with("shop/rates.csv", "19");
+    }
+
+    private static long hash(Path... locations) throws Exception {
+        try (URLClassLoader loader = TestBuild.loader(locations)) {
+            ApplicationContent content = ApplicationContent.of(List.of(loader.loadClass("shop.Shop")));
+            assertNull(content.unreadable());
+            return content.hash();
+        }
+    }
+
+    private Path library(String name, String content) throws IOException {
+        return TestBuild.empty(directory).with(name, content).jar(0);
+    }
+
+    @Test
+    void changesWithResourcesAndClassesThatNothingNames() throws Exception {
+        long before = hash(build.classes());
+        long resource = hash(build.with("shop/rates.csv", "21").classes());
+        assertNotEquals(before, resource);
+        assertNotEquals(
+                resource, hash(build.compile(APPLICATION.replace("77", "78")).classes()));
+    }
+
+    @Test
+    void changesWithLibrariesAlsoThoseOfTheManifest() throws Exception {
+        Path library = library("tax/Tax.class", "1");
+        long before = hash(build.classes(), library);
+        assertNotEquals(before, hash(build.classes(), library("tax/Tax.class", "2")));
+        build.with("META-INF/MANIFEST.MF", "Class-Path: missing.jar " + library.getFileName() + "\n");
+        assertEquals(before, hash(build.jar(0)));
+    }
+
+    @Test
+    void ignoresConfigurationAndBuildMetadata() throws Exception {
+        long before = hash(build.classes());
+        for (String name : List.of(
+                "META-INF/microprofile-config-prod.properties",
+                "application.yaml",
+                "muster.properties",
+                "log4j2.xml",
+                "tls/node.p12",
+                ".env",
+                "server.log.1",
+                "META-INF/maven/shop/pom.properties",
+                "META-INF/SHOP.SF",
+                "META-INF/jandex.idx",
+                "git.properties")) {
+            assertEquals(before, hash(build.with(name, "x").classes()), name);
+        }
+        assertEquals(before, hash(build.jar(0)));
+    }
+
+    @Test
+    void isEqualForRebuiltJarsTheirDirectoryAndNestedJars() throws Exception {
+        assertEquals(hash(build.jar(0)), hash(build.jar(1)));
+        assertEquals(hash(build.jar(0)), hash(build.classes()));
+        TestBuild library = TestBuild.empty(directory).with("tax/Tax.class", "1");
+        long flat = hash(build.classes(), library.jar(0));
+        Files.move(library.jar(1), build.classes().resolve("log4j-tax.jar"));
+        assertEquals(flat, hash(build.jar(0)));
+        assertEquals(flat, hash(build.classes()));
+    }
+
+    @Test
+    void dependsOnOrderOnlyIfOneFileHidesAnother() throws Exception {
+        Path one = library("tax/Tax.class", "1");
+        Path two = library("tax/Tax.class", "2");
+        assertNotEquals(hash(build.classes(), one, two), hash(build.classes(), two, one));
+        one = library("META-INF/LICENSE", "1");
+        two = library("META-INF/LICENSE", "2");
+        assertEquals(hash(build.classes(), one, two), hash(two, one, build.classes()));
+    }
+
+    @Test
+    void ignoresMusterButNotApplicationsInItsPackages() throws Exception {
+        long before = hash(build.classes());
+        assertEquals(
+                before, hash(build.classes(), location(io.muster.Group.class), location(io.muster.raft.Role.class)));
+        assertNotEquals(before, hash(build.classes(), library("io/muster/example/Bank.class", "1")));
+    }
+
+    @Test
+    void countsOnlyClassesAndNamedResourcesBesideData() throws Exception {
+        long before = hash(build.with("data/node.id", "a").classes());
+        build.with("data/node.id", "b")
+                .with("data/log/1", "x")
+                .with("shop.pid", "7")
+                .with("application.yaml", "x");
+        assertEquals(before, hash(build.classes()));
+        long relative = hash(build.with("shop/rates.csv", "21").classes());
+        assertNotEquals(before, relative);
+        long absolute = hash(build.with("limits.csv", "5").classes());
+        assertNotEquals(relative, absolute);
+        assertNotEquals(
+                absolute, hash(build.compile(APPLICATION.replace("77", "78")).classes()));
+    }
+
+    @Test
+    void ignoresNewFilesInTheWorkingDirectory() throws Exception {
+        String before = hashInWorkingDirectory();
+        build.with("shop.pid", "7").with("data/node.id", "a");
+        assertEquals(before, hashInWorkingDirectory());
+        build.with("shop/rates.csv", "21");
+        assertNotEquals(before, hashInWorkingDirectory());
+    }
+
+    private String hashInWorkingDirectory() throws Exception {
+        String printer = Print.class.getName().replace('.', '/') + ".class";
+        Files.createDirectories(build.classes().resolve(printer).getParent());
+        Files.write(build.classes().resolve(printer), Classes.bytes(Print.class));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = "." + File.pathSeparator + location(ApplicationContent.class);
+        Process process = new ProcessBuilder(java, "-cp", classPath, Print.class.getName())
+                .directory(build.classes().toFile())
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor());
+        return output;
+    }
+
+    private static Path location(Class<?> type) throws Exception {
+        return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+    }
+
+    @Test
+    void hashesWhatTheRootsReachIfTheLoaderHasNoPath() throws Exception {
+        long before = withoutPath(true).hash();
+        build.compile(APPLICATION.replace("19", "21"));
+        long changed = withoutPath(true).hash();
+        assertNotEquals(before, changed);
+        build.with("shop/rates.csv", "21");
+        assertNotEquals(changed, withoutPath(true).hash());
+    }
+
+    @Test
+    void namesAnUnreadableClass() throws Exception {
+        assertEquals("shop.Shop", withoutPath(false).unreadable());
+    }
+
+    private ApplicationContent withoutPath(boolean resources) throws Exception {
+        try (URLClassLoader files = TestBuild.loader(build.classes())) {
+            ClassLoader loader = new ClassLoader(null) {
+                @Override
+                protected Class<?> findClass(String name) throws ClassNotFoundException {
+                    try {
+                        byte[] bytes = Files.readAllBytes(build.classes().resolve(name.replace('.', '/') + ".class"));
+                        return defineClass(name, bytes, 0, bytes.length);
+                    } catch (IOException e) {
+                        throw new ClassNotFoundException(name, e);
+                    }
+                }
+
+                @Override
+                protected URL findResource(String name) {
+                    return resources ? files.findResource(name) : null;
+                }
+            };
+            return ApplicationContent.of(List.of(loader.loadClass("shop.Shop")));
+        }
+    }
+
+    @Test
+    void findsTheFileOfContainerUrls() throws Exception {
+        Path jar = Files.move(build.jar(0), directory.resolve("a b+c.jar")).toRealPath();
+        String path = jar.toUri().getRawPath();
+        for (String url : List.of("wsjar:file:" + path + "!/", "jar:nested:" + path + "/!lib/a.jar!/", "vfs:" + path)) {
+            assertEquals(jar, ClassPath.path(url), url);
+        }
+    }
+}
