@@ -46,7 +46,7 @@ public final class ClassFile {
     static final int STRING = 8;
     static final int METHOD_HANDLE = 15;
     static final int METHOD_TYPE = 16;
-    private static final int UTF8 = 1;
+    static final int UTF8 = 1;
 
     private static final int MAGIC = 0xCAFEBABE;
     private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+/[\\w$]+|[A-Z][\\w$]*)[;<]");
@@ -62,6 +62,10 @@ public final class ClassFile {
     private final Map<String, MethodBody> decoded = new ConcurrentHashMap<>();
     /** For each bootstrap method the indexes of its arguments. */
     private final List<int[]> bootstraps = new ArrayList<>();
+    /** For each bootstrap method the index of its handle. */
+    private final List<Integer> bootstrapHandles = new ArrayList<>();
+    /** The offset behind the constant pool. */
+    private final int declaration;
 
     /**
      * A field or method that code refers to.
@@ -147,6 +151,7 @@ public final class ClassFile {
         constants = new int[u2()];
         texts = new String[constants.length];
         readConstants();
+        declaration = in.position();
         skip(6);
         skip(2 * u2());
         readMembers();
@@ -271,6 +276,32 @@ public final class ClassFile {
                 .toList();
     }
 
+    /** Returns a view of the file that is positioned behind the constant pool. */
+    ByteBuffer declaration() {
+        return in.duplicate().position(declaration);
+    }
+
+    /** Returns the offset in the file of each instruction of a method, and of the end of its code. */
+    List<Integer> offsets(String nameAndDescriptor) throws IOException {
+        Code code = codes.get(nameAndDescriptor);
+        return code == null ? List.of() : new CodeDecoder(this, in, code).offsets();
+    }
+
+    /** Returns the offset behind the tag of a constant. */
+    int offset(int constant) {
+        return constants[constant];
+    }
+
+    /** Returns the text of a UTF-8 constant. */
+    String utf8(int constant) {
+        return texts[constant];
+    }
+
+    /** Returns the handle of the bootstrap method of a call site. */
+    int bootstrapHandle(int callSite) {
+        return bootstrapHandles.get(in.getChar(constants[callSite]));
+    }
+
     int tag(int constant) {
         return constants[constant] == 0 ? 0 : in.get(constants[constant] - 1);
     }
@@ -388,7 +419,7 @@ public final class ClassFile {
 
     private void readBootstraps() {
         for (int left = u2(); left > 0; left--) {
-            skip(2);
+            bootstrapHandles.add(u2());
             int[] arguments = new int[u2()];
             for (int i = 0; i < arguments.length; i++) {
                 arguments[i] = u2();

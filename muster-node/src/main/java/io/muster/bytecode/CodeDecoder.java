@@ -29,11 +29,17 @@ final class CodeDecoder {
         this.code = code;
     }
 
-    MethodBody decode() throws IOException {
+    /** Finds the instructions. A decoder is used once, either for this method or for {@link #decode}. */
+    List<Integer> offsets() throws IOException {
         for (int at = code.start(); at < code.end(); at = next(at)) {
             offsets.add(at);
         }
         offsets.add(code.end());
+        return offsets;
+    }
+
+    MethodBody decode() throws IOException {
+        offsets();
         List<Instruction> instructions = new ArrayList<>();
         for (int i = 0; i < offsets.size() - 1; i++) {
             int at = offsets.get(i);

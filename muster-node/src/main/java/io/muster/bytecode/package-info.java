@@ -1,5 +1,6 @@
 /**
- * Reads the class files of loaded classes, and hashes them. {@link io.muster.bytecode.ClassFile} is the only reader.
+ * Reads the class files of loaded classes, and hashes them. {@link io.muster.bytecode.ClassFile} is the only reader,
+ * with the help of {@code CodeDecoder} and {@code NormalizedClass}.
  *
  * <p>The hashes cover different classes. Their values are stored or compared between nodes, so none may change.
  *
@@ -8,6 +9,7 @@
  *   <li>{@link io.muster.bytecode.ReleaseFingerprint}: the classes in the signatures of a state machine.
  *   <li>{@link io.muster.bytecode.CodeSources}: all classes of a jar or directory.
  *   <li>{@link io.muster.bytecode.ApplicationContent}: all classes and resources of an application and its libraries.
+ *   <li>{@link io.muster.bytecode.MethodFingerprints}: everything that can change what one method does.
  * </ul>
  *
  * <p>This package is internal: it may change in any release.
