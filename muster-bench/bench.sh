@@ -5,6 +5,7 @@
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh pause [rounds [entries [bytes]]] longest calls during snapshots of mutable and of immutable values
+#   bench.sh switch [KIND=RECORDS ...] longest write, pause and heap while a changed write is rolled out and back
 #   bench.sh recovery [GiB]      time for a node to open its log
 #   bench.sh state [GiB]         time to write, fetch and restore a state larger than the heap
 #   bench.sh log                 appends to the log, with and without fsync
@@ -53,6 +54,7 @@ case "${1:-peers}" in
     latency) program=compare.LatencyComparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     pause) program=PauseBenchmark; flags=-Xmx64m ;;
+    switch) program=SwitchBenchmark; flags=-Xmx64m ;;
     recovery) program=RecoveryBenchmark ;;
     log) program=LogSpeed ;;
     snapshot) program=SnapshotSpeed; flags="-Xmx24m -XX:MaxDirectMemorySize=8m" ;;

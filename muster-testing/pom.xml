@@ -69,4 +69,13 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>deep</id>
+      <properties>
+        <!-- The combined run needs all its seeds in one JVM, because it counts which mechanisms have met. -->
+        <surefire.timeout>2700</surefire.timeout>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Gives the earlier name of a renamed field, record component, enum constant, sealed variant or state class.
+ * Gives the earlier name of a renamed field, record component, enum constant, sealed variant, state class, exception
+ * class, or method of a replicated bean. An exception that has moved to another package takes its earlier binary name.
  *
  * <pre>{@code
  * record Line(String sku, @Formerly("n") int quantity) {}
@@ -18,7 +19,7 @@ import java.lang.annotation.Target;
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.FIELD, ElementType.RECORD_COMPONENT, ElementType.TYPE})
+@Target({ElementType.FIELD, ElementType.RECORD_COMPONENT, ElementType.TYPE, ElementType.METHOD})
 public @interface Formerly {
     /**
      * The earlier simple names of the annotated element. Encoding uses the first of them. Decoding accepts any of them,

@@ -1,14 +1,18 @@
 package io.muster;
 
+import io.muster.raft.Entry;
 import java.lang.ref.WeakReference;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,16 +41,24 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     private static final int PARTS = 1 << 12;
 
     private static final int SHIFT = 32 - 12;
+    private static final int VIEWS_MAX = 4;
 
     private final Set<Entry<K, V>> entries = new Entries();
     private final Set<K> keys = new Keys();
     private @Nullable Map<K, V>[] parts = empty();
     private int size;
     /**
-     * The view most recently returned by {@code freeze}. While it exists, writes first copy the affected entries into
-     * it. The reference is weak, so this copying stops once the view is no longer used.
+     * The views that {@code freeze} has returned and that may still need a copy of a part. The references are weak, so
+     * the copying stops once a view is no longer used.
      */
-    private WeakReference<@Nullable FrozenView<K, V>> frozenView = new WeakReference<>(null);
+    private List<WeakReference<FrozenView<K, V>>> views = List.of();
+
+    /**
+     * The keys that have changed since the codec has set this field, or null. A key maps to true if it was added or
+     * removed, and such keys are in the order of their last addition. The map drops a journal that has become useless.
+     */
+    @Nullable
+    Map<K, Boolean> journal;
 
     /** Creates an empty map. */
     public LargeMap() {}
@@ -74,23 +86,43 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     }
 
     private Map<K, V> newView() {
-        FrozenView<K, V> before = frozenView.get();
-        if (before != null) {
-            before.keepAll();
+        List<WeakReference<FrozenView<K, V>>> open = new ArrayList<>();
+        for (WeakReference<FrozenView<K, V>> each : views) {
+            FrozenView<K, V> view = each.get();
+            if (view != null && open.size() == VIEWS_MAX - 1) {
+                view.keepAll();
+            } else if (view != null && !view.isComplete()) {
+                open.add(each);
+            }
         }
         FrozenView<K, V> now = new FrozenView<>(parts, size);
-        frozenView = new WeakReference<>(now);
+        open.addFirst(new WeakReference<>(now));
+        views = open;
         return now;
     }
 
-    /**
-     * Preserves a partition of this map for the snapshot view that {@code freeze} returned. Must be called before the
-     * partition is modified. Does nothing if there is no such view, or if the view already has a copy of the partition.
-     */
+    /** Gives each open view its copy of a part. Must be called before the part is modified. */
     private void beforeChange(int part) {
-        FrozenView<K, V> frozen = frozenView.get();
-        if (frozen != null) {
-            frozen.keep(part);
+        for (int i = 0; i < views.size(); i++) {
+            FrozenView<K, V> view = views.get(i).get();
+            if (view != null) {
+                view.keep(part);
+            }
+        }
+    }
+
+    /** Records a change in the journal. {@code moved} is true if the key was added or removed. */
+    private void afterChange(K key, boolean moved) {
+        Map<K, Boolean> keys = journal;
+        if (keys == null) {
+            return;
+        }
+        if (moved) {
+            keys.remove(key);
+        }
+        keys.putIfAbsent(key, moved);
+        if (keys.size() > size + PARTS) {
+            journal = null;
         }
     }
 
@@ -123,10 +155,12 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         int before = part.size();
         V old = part.put(key, value);
         size += part.size() - before;
+        afterChange(key, part.size() > before);
         return old;
     }
 
     @Override
+    @SuppressWarnings({"unchecked", "NullAway"}) // the map contains the key
     public @Nullable V remove(@Nullable Object key) {
         int at = partOf(key);
         Map<K, V> part = parts[at];
@@ -135,6 +169,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
         beforeChange(at);
         size--;
+        afterChange((K) key, true);
         return part.remove(key);
     }
 
@@ -142,7 +177,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
     public void clear() {
         // A frozen view keeps the old parts, which no longer change.
         parts = empty();
-        frozenView = new WeakReference<>(null);
+        views = List.of();
+        journal = null;
         size = 0;
     }
 
@@ -246,6 +282,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         private Iterator<Entry<K, V>> behind = ahead;
 
         private int part;
+        private @Nullable Entry<K, V> last;
 
         @Override
         public boolean hasNext() {
@@ -264,7 +301,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
             }
             behind = ahead;
             part = next - 1;
-            return new Cell(part, behind.next());
+            last = behind.next();
+            return new Cell(part, last);
         }
 
         private void check() {
@@ -279,6 +317,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
             beforeChange(part);
             behind.remove();
             size--;
+            afterChange(Objects.requireNonNull(last).getKey(), true);
         }
     }
 
@@ -305,6 +344,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         @Override
         public V setValue(V value) {
             beforeChange(part);
+            afterChange(entry.getKey(), false);
             return entry.setValue(value);
         }
 
@@ -339,6 +379,8 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
          */
         private final @Nullable Object[] @Nullable [] kept = new @Nullable Object[PARTS][];
 
+        private int copied;
+
         FrozenView(@Nullable Map<K, V>[] live, int size) {
             this.live = live;
             this.size = size;
@@ -349,8 +391,13 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
             if (known == null) {
                 known = copy(live[part]);
                 kept[part] = known;
+                copied++;
             }
             return known;
+        }
+
+        synchronized boolean isComplete() {
+            return copied == PARTS;
         }
 
         void keepAll() {

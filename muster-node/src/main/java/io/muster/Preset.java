@@ -1,10 +1,11 @@
 package io.muster;
 
-/** A set of defaults for unset keys. A preset changes only values, never behaviour. The default is production. */
+/** A set of defaults for unset keys. The default is production. */
 public enum Preset {
     /**
      * The defaults for a single developer machine: the node uses the loopback address and short election timeouts, and
-     * stores its data in files.
+     * stores its data in files. The node starts after any change to the application: it replays its log with the new
+     * code, or else moves its data aside.
      */
     DEVELOPMENT,
     /**

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a method of a {@link Replicated} bean that converts the stored state once, when the group switches to the
- * release that brings the method. It needs {@code muster.release}.
+ * release that brings the method. It needs a cluster with releases, which is the default.
  *
  * <pre>{@code
  * @Migrate(1)

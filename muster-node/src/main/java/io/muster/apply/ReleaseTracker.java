@@ -1,15 +1,17 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
+import io.muster.apply.StateTakeover.Purpose;
+import io.muster.codec.Baseline;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
-import io.muster.release.ApplicationCode;
 import io.muster.release.ChunkBuffer;
 import io.muster.release.LocalRelease;
+import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
@@ -35,17 +37,29 @@ public final class ReleaseTracker {
     private ReleaseLedger atSeal = ReleaseLedger.EMPTY;
     private long lastCommand;
     private boolean replica = true;
-    // Whether this node's code stands in for every release, because an operator has forced a switch.
-    private boolean forced;
+    private @Nullable StandIn standIn;
     private Runnable onProgress = () -> {};
 
     private final List<Payload> chunks = new ArrayList<>();
     // The base whose application state the handler holds, until the switch ends.
-    private @Nullable Adoption base;
+    private StateTakeover.@Nullable Outcome base;
     private @Nullable Trial trial;
+    // The baseline of the preparation for this node's release, and what the handler holds of it.
+    private final List<Payload> baseline = new ArrayList<>();
+    private StateTakeover.@Nullable Copy copy;
+    private long prepared;
+    private boolean copyFails;
 
-    /** Another release's state in this node's handler. The deduplication tables are null if loading failed. */
-    record Adoption(@Nullable ReplicatedState tables, Trial trial) {}
+    /**
+     * The order to apply the commands of another release with this node's code.
+     *
+     * @param opened the index at which that release opened, or 0 for any release
+     * @param migrates whether this node's migrations precede the commands
+     */
+    public record StandIn(long release, long opened, boolean migrates) {
+        /** Makes a state load and migrate the snapshot of any release. */
+        public static final StandIn ANY = new StandIn(0, 0, true);
+    }
 
     ReleaseTracker(ReplicatedState state, @Nullable LocalRelease local) {
         this.state = state;
@@ -69,12 +83,22 @@ public final class ReleaseTracker {
 
     /** Returns the outcome of loading the base of the pending switch, or null if this node has not loaded it. */
     public @Nullable Trial loadedBase() {
-        return base == null ? null : base.trial;
+        return base == null ? null : base.trial();
     }
 
     /** Returns the outcome of this standby's last trial with a state of the active release, or null. */
     public @Nullable Trial trial() {
         return trial;
+    }
+
+    /** Returns the index of the last preparation whose baseline this standby has loaded, or has failed to load. */
+    public long prepared() {
+        return prepared;
+    }
+
+    /** Returns whether a baseline has not worked with this node's code, so that the next switch must do without one. */
+    public boolean copyFails() {
+        return copyFails;
     }
 
     /** Sets what to run while a base is loaded, which can take long. */
@@ -87,14 +111,22 @@ public final class ReleaseTracker {
      * Does nothing while the handler is in use.
      */
     public void tryOut(InputStream snapshot) throws IOException {
-        if (isHandlerFree()) {
-            trial = adopt(new StateFormat.Reader(snapshot), null).trial;
+        if (takeHandler()) {
+            trial = takeover()
+                    .load(new StateFormat.Reader(snapshot), null, null, Purpose.TRIAL)
+                    .trial();
         }
     }
 
-    /** Returns whether the handler holds neither the state nor a base, so that any copy may be loaded into it. */
-    public boolean isHandlerFree() {
-        return !replica && base == null;
+    /** Lets the caller load any copy into the handler. Returns false if that holds the state or a base. */
+    public boolean takeHandler() {
+        boolean free = !replica && base == null;
+        copy = free ? null : copy;
+        return free;
+    }
+
+    private StateTakeover takeover() {
+        return new StateTakeover(state, local());
     }
 
     @Nullable
@@ -110,13 +142,18 @@ public final class ReleaseTracker {
         return local;
     }
 
-    /** Makes this node's code apply the entries of every release, for a switch that an operator forces. */
-    public void standInForAll() {
-        forced = true;
+    /** Makes a state that has loaded nothing yet take this node's code for that of another release. */
+    public void standIn(StandIn order) {
+        standIn = order;
+        replica = order.opened == 0;
     }
 
     private boolean runs(long release) {
-        return forced || release == local().id();
+        return release == (standIn == null ? local().id() : standIn.release);
+    }
+
+    private Purpose purpose() {
+        return standIn == null || standIn.migrates ? Purpose.SWITCH : Purpose.REPLAY;
     }
 
     /**
@@ -172,27 +209,63 @@ public final class ReleaseTracker {
 
     private void follow(ReleaseEntry next, Entry entry) throws IOException {
         Switch before = ledger.pending();
+        Preparation preparation = ledger.preparation();
         ledger = ledger.after(next, entry.index(), Envelope.millis(entry.payload()), lastCommand);
         Switch after = ledger.pending();
         if (before == null) {
             atSeal = ledger;
+            collectBaseline(next, preparation);
         } else if (after == null) {
             end(before);
         } else if (next instanceof ReleaseEntry.Chunk chunk
                 && !after.base().equals(before.base())
                 && runs(after.target())) {
-            collect(chunk, after);
+            add(chunk, chunks);
+            base = after.base().isComplete() ? loadBase(after) : null;
+        }
+        if (ledger.preparation() == null) {
+            baseline.clear();
+            copy = null;
         }
     }
 
-    private void collect(ReleaseEntry.Chunk chunk, Switch pending) throws IOException {
+    private static void add(ReleaseEntry.Chunk chunk, List<Payload> received) {
         if (chunk.offset() == 0) {
-            chunks.clear();
+            received.clear();
         }
-        chunks.add(chunk.bytes());
-        if (pending.base().isComplete() && !forced) {
-            base = adopt(baseReader(), pending);
+        received.add(chunk.bytes());
+    }
+
+    private void collectBaseline(ReleaseEntry next, @Nullable Preparation before) {
+        Preparation after = ledger.preparation();
+        if (next instanceof ReleaseEntry.Chunk chunk
+                && after != null
+                && !after.equals(before)
+                && runs(after.target())) {
+            add(chunk, baseline);
+            if (after.copy().isComplete()) {
+                loadCopy();
+                prepared = after.index();
+            }
         }
+    }
+
+    private void loadCopy() {
+        // A donor without a baseline sends one byte, and later the whole state.
+        boolean empty = baseline.size() == 1 && baseline.getFirst().size() == 1;
+        copy = empty
+                ? new StateTakeover.Copy(Baseline.Action::run, List.of())
+                : takeover().loadCopy(ChunkBuffer.read(baseline, onProgress));
+        copyFails |= copy == null;
+    }
+
+    private StateTakeover.Outcome loadBase(Switch pending) {
+        if (ledger.preparation() != null && copy == null) {
+            loadCopy();
+        }
+        StateTakeover.Outcome loaded = takeover().load(baseReader(), pending, copy, purpose());
+        copyFails |= copy != null && loaded.tables() == null;
+        return loaded;
     }
 
     private StateFormat.Reader baseReader() {
@@ -201,11 +274,11 @@ public final class ReleaseTracker {
 
     private void end(Switch ended) throws IOException {
         boolean opens = ledger.opened() > ended.seal();
-        Adoption loaded = forced && opens ? adopt(baseReader(), ended) : base;
+        StateTakeover.Outcome loaded = standIn != null && ledger.opened() < standIn.opened ? null : base;
         if (opens) {
             replica = loaded != null;
             lastCommand = ledger.opened();
-            trial = forced && loaded != null ? loaded.trial : null;
+            trial = standIn != null && loaded != null ? loaded.trial() : null;
             if (loaded != null) {
                 state.continueFrom(tablesOf(loaded), ended, ledger.recovery());
             }
@@ -218,20 +291,25 @@ public final class ReleaseTracker {
                 original.loadRest(reader);
             }
             state.resumeAfter(ended.seal(), ledger.recovery());
-        } else if (loaded != null) {
-            trial = loaded.trial;
+        } else if (loaded != null && (copy == null || loaded.tables() != null)) {
+            // A base that has failed with a copy is tried again without one.
+            Trial last = loaded.trial();
+            trial = trial == null
+                    ? last
+                    : new Trial(last.index(), last.failure(), last.losses(), trial.nanos(), trial.pause());
         }
         base = null;
         chunks.clear();
     }
 
-    private static ReplicatedState tablesOf(Adoption loaded) {
-        if (loaded.tables == null) {
+    private static ReplicatedState tablesOf(StateTakeover.Outcome loaded) {
+        ReplicatedState tables = loaded.tables();
+        if (tables == null) {
             throw new IllegalStateException(
                     "other nodes of this release have loaded the state, but this one could not: "
-                            + loaded.trial.failure());
+                            + loaded.trial().failure());
         }
-        return loaded.tables;
+        return tables;
     }
 
     /** Returns the index of the state that a snapshot holds now. */
@@ -271,47 +349,22 @@ public final class ReleaseTracker {
         if (ledger.isEmpty()) {
             lastCommand = applied;
         }
-        if (forced) {
-            Adoption loaded = adopt(state, () -> state.loadRest(reader), null);
-            if (loaded.tables == null) {
-                throw new IllegalStateException(loaded.trial.failure());
+        if (standIn != null) {
+            replica = applied >= standIn.opened;
+            trial = replica
+                    ? takeover().loadRest(state, reader, null, null, purpose()).trial()
+                    : null;
+            if (trial != null && trial.failure() != null) {
+                throw new IllegalStateException(trial.failure());
             }
-            trial = loaded.trial;
         } else if (ledger.active() == 0 || runs(ledger.active())) {
             state.loadRest(reader);
         } else {
+            // The trial saves the loaded state, which only a replica may do.
+            trial = takeover()
+                    .loadRest(state, reader, null, null, Purpose.TRIAL)
+                    .trial();
             replica = false;
-            trial = adopt(state, () -> state.loadRest(reader), null).trial;
         }
-    }
-
-    private Adoption adopt(StateFormat.Reader reader, @Nullable Switch pending) {
-        ReplicatedState target = state.sibling();
-        try {
-            target.loadHead(reader);
-        } catch (IOException | RuntimeException e) {
-            return new Adoption(null, new Trial(0, describe(e), List.of(), 0));
-        }
-        return adopt(target, () -> target.loadRest(reader), pending);
-    }
-
-    /** Loads and migrates another release's state. Migrations see the seal, or in a trial the snapshot's last entry. */
-    private Adoption adopt(ReplicatedState target, ApplicationCode.Load rest, @Nullable Switch pending) {
-        LocalRelease own = local();
-        long index = pending == null ? target.applied() : pending.seal();
-        long began = own.nanoTime();
-        try {
-            List<String> losses =
-                    own.code().adopt(rest, target.migrationContext(index, pending == null ? 0 : pending.millis()));
-            return new Adoption(target, new Trial(index, null, losses, own.nanoTime() - began));
-        } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
-            return new Adoption(null, new Trial(index, describe(e), List.of(), own.nanoTime() - began));
-        }
-    }
-
-    private static String describe(Throwable failure) {
-        return failure instanceof Error || failure.getMessage() == null
-                ? failure.toString()
-                : failure.getMessage().replaceFirst("^section handler: ", "");
     }
 }

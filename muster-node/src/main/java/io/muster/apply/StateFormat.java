@@ -92,6 +92,11 @@ final class StateFormat {
             in = new Unpacker(from);
         }
 
+        /** Returns the number of bytes read so far. */
+        long position() {
+            return in.position();
+        }
+
         void section(String name, Consumer<Unpacker> content) throws IOException {
             try {
                 open(name);

@@ -2,22 +2,60 @@ package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
+import io.muster.bytecode.ApplicationContent;
 import io.muster.bytecode.ReleaseFingerprint;
+import io.muster.codec.Baseline;
+import io.muster.codec.LiveState;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
+import io.muster.codec.MapBaseline;
+import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
 import io.muster.release.ApplicationCode;
+import io.muster.release.CodeOutline;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The code of a {@link StateMachine} that names its release. Its queries are lambdas, so none can be sent. */
-record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands) implements ApplicationCode {
-
+record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state)
+        implements ApplicationCode {
     @Override
     public long fingerprint() {
         return Fingerprint.then(ReleaseFingerprint.of(machine), Fingerprint.of(name));
+    }
+
+    @Override
+    public long content() {
+        return ApplicationContent.of(List.of(machine)).hash();
+    }
+
+    /** Returns the outline of any state machine. Its {@code codeVersion()} says whether its commands have changed. */
+    static CodeOutline outline(
+            StateMachine<?, ?> machine, TypeCodec<?> commands, @Nullable TypeCodec<?> results, MachineState state) {
+        SortedMap<String, List<TypeCodec<?>>> calls = new TreeMap<>(Map.of("the command", List.of(commands)));
+        if (results != null) {
+            calls.put("the result", List.of(results));
+        }
+        String version = machine.codeVersion();
+        long reach = version == null
+                ? 0
+                : Fingerprint.then(ReleaseFingerprint.of(machine.getClass()), Fingerprint.of(version));
+        return new CodeOutline(
+                StoredTypes.of(
+                        state instanceof MachineState.ByFields saved
+                                ? saved.fields().places("the field ")
+                                : new TreeMap<>()),
+                StoredTypes.of(calls),
+                StoredTypes.of(new TreeMap<>()),
+                new TreeMap<>(Map.of("", new CodeOutline.Operation(true, "", 0, reach, List.of(), List.of()))),
+                new TreeSet<>());
     }
 
     @Override
@@ -35,11 +73,25 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands) impl
     }
 
     @Override
-    public List<String> adopt(Load load, ApplyContext context) throws IOException {
+    public List<String> adopt(Load load, @Nullable ApplyContext context) throws IOException {
         try (Losses losses = Losses.tolerate()) {
             load.run();
             return losses.names();
         }
+    }
+
+    @Override
+    public @Nullable Baseline baseline() {
+        return MapBaseline.of(fields());
+    }
+
+    @Override
+    public Baseline.Copy loadBaseline(InputStream in) {
+        return MapBaseline.load(in, fields());
+    }
+
+    private SortedMap<String, LiveState> fields() {
+        return new TreeMap<>(state instanceof MachineState.ByFields saved ? Map.of("", saved.state()) : Map.of());
     }
 
     @Override

@@ -35,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,8 @@ public final class TypedStateMachine
                 () -> Fingerprint.then(
                         ReleaseFingerprint.of(machine.getClass()),
                         Fingerprint.of(Objects.requireNonNullElse(machine.codeVersion(), ""))),
-                CommandSchema.of(commands));
+                CommandSchema.of(commands),
+                () -> TypedCode.outline(machine, commands, results, state));
         if (MachineState.overrides(machine, "batchApplied", long.class, long.class, long.class)) {
             buffers.record(machine.getClass(), machine, state instanceof MachineState.ByParts, field -> false);
         }
@@ -269,7 +271,9 @@ public final class TypedStateMachine
     @Override
     public @Nullable ApplicationCode applicationCode() {
         String name = machine.codeVersion();
-        return name == null || state.unsavable() != null ? null : new TypedCode(machine.getClass(), name, commands);
+        return name == null || state.unsavable() != null
+                ? null
+                : new TypedCode(machine.getClass(), name, commands, state);
     }
 
     /** Returns the wrapped state machine. */
@@ -365,6 +369,18 @@ public final class TypedStateMachine
     @Override
     public long comparedDigest() {
         return machine.digest() + state.digest();
+    }
+
+    @Override
+    public boolean isHashedLater() {
+        return state instanceof MachineState.ByFields saved && saved.fields().isHashedLater(machine);
+    }
+
+    @Override
+    public LongSupplier freezeDigest() {
+        long own = machine.digest();
+        LongSupplier fields = ((MachineState.ByFields) state).fields().freezeDigest(machine);
+        return () -> own + fields.getAsLong();
     }
 
     @Override

@@ -107,6 +107,11 @@ public final class ApplicationContent {
         return files;
     }
 
+    /** Returns whether {@link #ownFiles} has all classes beside the roots, and not only those that they reach. */
+    boolean listsOwnClasses() {
+        return unlistedOwnFiles.isEmpty();
+    }
+
     /** Returns whether a class comes from the jar or directory of a root. */
     boolean isOwn(Class<?> type) {
         return !Classes.isOfJdk(type) && roots.stream().anyMatch(root -> Classes.sameSource(root, type));

@@ -41,6 +41,15 @@ public final class CodeFingerprint {
     private final Set<String> seen = new HashSet<>();
     private long hash = 1;
 
+    private final Set<String> namedByLibraries = new HashSet<>();
+
+    /**
+     * The outcome of a walk from replicated beans.
+     *
+     * @param namedByLibraries the classes that the reached classes of other jars refer to
+     */
+    public record Reached(long fingerprint, Set<String> namedByLibraries) {}
+
     /** The checksum of a class file, and the names of the classes that it refers to. */
     private record Summary(long checksum, List<String> references) {}
 
@@ -67,19 +76,12 @@ public final class CodeFingerprint {
      *
      * @param implementations classes that the code reaches if it reaches one of their supertypes
      * @param producers further classes that the code reaches if it reaches a type
-     * @param onLimit runs if the beans reach more classes than are hashed
+     *
      */
-    public static long of(
-            List<Class<?>> beans,
-            Collection<Class<?>> implementations,
-            Map<Class<?>, List<Class<?>>> producers,
-            Runnable onLimit) {
+    public static Reached of(
+            List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
         CodeFingerprint walk = new CodeFingerprint(beans, implementations, producers);
-        long hash = walk.run(LIBRARIES_OF_BEANS_MAX);
-        if (!walk.own.isEmpty() || !walk.libraries.isEmpty()) {
-            onLimit.run();
-        }
-        return hash;
+        return new Reached(walk.run(LIBRARIES_OF_BEANS_MAX), walk.namedByLibraries);
     }
 
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
@@ -128,6 +130,9 @@ public final class CodeFingerprint {
         hash = hash * 1_000_003 + type.getName().hashCode();
         summaryOf(type).ifPresent(file -> {
             hash = hash * 1_000_003 + file.checksum();
+            if (!isOwn(type)) {
+                namedByLibraries.addAll(file.references());
+            }
             file.references().stream().filter(name -> !seen.contains(name)).forEach(name -> Classes.load(name, type)
                     .ifPresent(this::add));
         });

@@ -104,7 +104,8 @@ final class Listing {
 
     private void readDirectory(Path root) throws IOException {
         writtenAtRunTime = Path.of("").toRealPath().startsWith(root);
-        for (Path file : walk(root)) {
+        // An empty entry of the class path means the working directory, which in a container is often the root.
+        for (Path file : root.getParent() == null ? List.<Path>of() : walk(root)) {
             String name = ContentRules.withoutClassesPrefix(root.relativize(file)
                     .toString()
                     .replace(root.getFileSystem().getSeparator(), "/"));

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * reached code looks up classes or methods by name, all own classes count.
  */
 public final class MethodFingerprints {
-    /** Libraries are searched only for their references to own classes. */
-    private static final int LIBRARIES_MAX = 3_000;
 
     private static final Pattern LOOKUP_TYPE = Pattern.compile("java/lang/reflect/.*|java/util/ServiceLoader"
             + "|java/lang/invoke/MethodHandles.*|java/io/ObjectInputStream"
@@ -45,13 +44,17 @@ public final class MethodFingerprints {
     private final List<Class<?>> implementations;
     private final Map<Class<?>, List<Class<?>>> producers;
     private final Map<Class<?>, List<Class<?>>> injected = new HashMap<>();
-    private final Map<Class<?>, List<Class<?>>> libraryReferences = new HashMap<>();
+    private final Set<String> namedByLibraries;
     private final Map<List<Object>, Long> fingerprints = new HashMap<>();
     private @Nullable ApplicationContent content;
     private @Nullable OwnClasses own;
 
     private MethodFingerprints(
-            List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
+            List<Class<?>> beans,
+            Collection<Class<?>> implementations,
+            Map<Class<?>, List<Class<?>>> producers,
+            Set<String> namedByLibraries) {
+        this.namedByLibraries = namedByLibraries;
         this.beans = List.copyOf(beans);
         this.implementations = List.copyOf(implementations);
         this.producers = Map.copyOf(producers);
@@ -65,7 +68,16 @@ public final class MethodFingerprints {
      */
     public static MethodFingerprints of(
             List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
-        return new MethodFingerprints(beans, implementations, producers);
+        return of(beans, implementations, producers, CodeFingerprint.of(beans, implementations, producers));
+    }
+
+    /** Does the same with the outcome of the walk over the same classes. */
+    public static MethodFingerprints of(
+            List<Class<?>> beans,
+            Collection<Class<?>> implementations,
+            Map<Class<?>, List<Class<?>>> producers,
+            CodeFingerprint.Reached reached) {
+        return new MethodFingerprints(beans, implementations, producers, reached.namedByLibraries());
     }
 
     /** Returns the hash of everything that can change what a method does, or 0 if a class file cannot be read. */
@@ -74,7 +86,7 @@ public final class MethodFingerprints {
             try {
                 if (content == null || own == null) {
                     content = ApplicationContent.of(beans);
-                    own = new OwnClasses(content, beans);
+                    own = OwnClasses.of(content, beans);
                 }
                 return new Walk(content, own).run(bean, method);
             } catch (IOException | LinkageError | AnnotationFormatError unreadable) {
@@ -115,11 +127,15 @@ public final class MethodFingerprints {
         return found;
     }
 
-    private static List<Class<?>> referencesOf(Class<?> library) {
-        return ClassFile.find(library).stream()
-                .flatMap(file -> file.references().stream())
-                .flatMap(name -> Classes.load(name, library).stream())
-                .toList();
+    private Optional<Class<?>> load(String name) {
+        return beans.stream().flatMap(bean -> Classes.load(name, bean).stream()).findFirst();
+    }
+
+    /** Returns whether a library that the beans reach can get an instance of a class from the container. */
+    private boolean isInjectedIntoLibrary(Class<?> type) {
+        return OwnClasses.supertypes(type).stream()
+                .anyMatch(supertype -> namedByLibraries.contains(supertype.getName())
+                        && !injectedFor(supertype).isEmpty());
     }
 
     /** Returns the names and descriptors of the methods that a class can override. */
@@ -150,7 +166,7 @@ public final class MethodFingerprints {
         private final Set<Part> reached = new HashSet<>();
         private final ArrayDeque<Map.Entry<Class<?>, Part>> parts = new ArrayDeque<>();
         private final Set<Long> resources = new HashSet<>();
-        private int libraries;
+        private boolean reachesLibrary;
         private boolean reachesAll;
 
         Walk(ApplicationContent application, OwnClasses classes) {
@@ -162,7 +178,7 @@ public final class MethodFingerprints {
         long run(Class<?> bean, Method method) throws IOException {
             addType(bean);
             addMethod(bean, Classes.signature(method));
-            classes.services().forEach(this::addType);
+            classes.services().forEach(this::addName);
             while (!classes.tooMany() && !(parts.isEmpty() && types.isEmpty())) {
                 if (parts.isEmpty()) {
                     visitType(types.remove());
@@ -171,12 +187,10 @@ public final class MethodFingerprints {
                     visitPart(part.getKey(), part.getValue());
                 }
             }
-            long sum = application.hashWithoutOwnClasses() + (reachesAll ? classes.hashOfAll() : 0);
-            // A walk that has hit the limit depends on its order.
-            if (libraries <= LIBRARIES_MAX) {
-                sum += reached.stream().mapToLong(part -> part.hash).sum();
-                sum += resources.stream().mapToLong(Long::longValue).sum();
-            }
+            long sum = application.hashWithoutOwnClasses()
+                    + (reachesAll ? classes.hashOfAll(MethodFingerprints.this::load) : 0);
+            sum += reached.stream().mapToLong(part -> part.hash).sum();
+            sum += resources.stream().mapToLong(Long::longValue).sum();
             long hash = Hashes.of(bean.getName() + "." + Classes.signature(method), sum);
             return hash == 0 ? 1 : hash;
         }
@@ -185,6 +199,23 @@ public final class MethodFingerprints {
             if (seen.add(type)) {
                 types.add(type);
             }
+        }
+
+        private void addName(String name) {
+            load(name).ifPresent(this::addType);
+        }
+
+        /** Libraries are hashed whole. What they name counts for every method that reaches one of them. */
+        private void addCalledByLibraries() {
+            namedByLibraries.stream().filter(classes::has).forEach(this::addName);
+            // The calls of a library are not decoded, so it may call any method of a bean.
+            reachesAll |= beans.stream().anyMatch(bean -> namedByLibraries.contains(bean.getName()));
+            implementations.stream()
+                    .filter(type -> application.isOwn(type) && isInjectedIntoLibrary(type))
+                    .forEach(this::addType);
+            producers.forEach((type, owners) -> owners.stream()
+                    .filter(owner -> namedByLibraries.contains(type.getName()))
+                    .forEach(this::addType));
         }
 
         private void addPart(Class<?> type, @Nullable Part part) {
@@ -205,9 +236,9 @@ public final class MethodFingerprints {
         private void visitType(Class<?> type) throws IOException {
             injected.computeIfAbsent(type, MethodFingerprints.this::injectedFor).forEach(this::addType);
             if (!Classes.isOfJdk(type)) {
-                classes.substitutes(type).forEach(this::addType);
+                classes.substitutes(type).forEach(this::addName);
             }
-            if (application.isOwn(type) || classes.find(type.getName()) != null) {
+            if (application.isOwn(type) || classes.has(type.getName())) {
                 NormalizedClass file = classes.normalized(type);
                 addPart(type, file.declaration());
                 Set<String> inherited = beans.contains(type) ? inherited(type) : null;
@@ -216,16 +247,9 @@ public final class MethodFingerprints {
                         addPart(type, method);
                     }
                 });
-            } else if (!application.isOfPlatform(type)) {
-                if (++libraries > LIBRARIES_MAX) {
-                    reachesAll = true;
-                    return;
-                }
-                for (Class<?> reference : libraryReferences.computeIfAbsent(type, MethodFingerprints::referencesOf)) {
-                    // The calls of a library are not decoded, so it may call any method of the bean.
-                    reachesAll |= beans.contains(reference);
-                    addType(reference);
-                }
+            } else if (!application.isOfPlatform(type) && !reachesLibrary) {
+                reachesLibrary = true;
+                addCalledByLibraries();
             }
         }
 
@@ -235,7 +259,7 @@ public final class MethodFingerprints {
                 Classes.load(name, type).ifPresent(named -> {
                     addType(named);
                     // An argument or the state can hold an object that unreached code has created.
-                    classes.substitutes(named).forEach(this::addType);
+                    classes.substitutes(named).forEach(this::addName);
                 });
             }
             for (Use member : part.members) {
@@ -243,12 +267,7 @@ public final class MethodFingerprints {
                 Class<?> owner = Classes.load(member.owner(), type).orElse(Object.class);
                 addMethod(owner, member.method());
             }
-            for (String text : part.strings) {
-                Class<?> named = classes.find(text);
-                if (named != null) {
-                    addType(named);
-                }
-            }
+            part.strings.stream().filter(classes::has).forEach(this::addName);
             resources.addAll(application.namedResources(type, part.strings));
         }
 

@@ -9,14 +9,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The classes in the jars or directories of the replicated beans. This class is not thread-safe. */
+/** The classes in the jars or directories of the replicated beans. It holds only their names, so that it
+ * does not keep their loader alive. This class is thread-safe. */
 final class OwnClasses {
     /** A larger application has shaded its libraries in. Its classes are not loaded, but hashed as they are. */
     private static final int CLASSES_MAX = 10_000;
@@ -24,15 +28,37 @@ final class OwnClasses {
     private static final Set<String> WRAPPER_ANNOTATIONS =
             Set.of("jakarta.interceptor.Interceptor", "jakarta.decorator.Decorator");
 
-    private final Map<String, Class<?>> byName = new HashMap<>();
-    private final Map<Class<?>, List<Class<?>>> substitutes = new HashMap<>();
-    private final List<Class<?>> services = new ArrayList<>();
-    private final Map<Class<?>, NormalizedClass> normalized = new HashMap<>();
+    /** Loading all classes takes long, and the tests of an application start many nodes. */
+    private static final Map<ClassLoader, Map<Set<String>, OwnClasses>> KNOWN = new WeakHashMap<>();
+
+    private final Set<String> names = new HashSet<>();
+    private final Map<String, List<String>> substitutes = new HashMap<>();
+    private final List<String> services = new ArrayList<>();
+    private final Map<String, NormalizedClass> normalized = new HashMap<>();
     private final boolean tooMany;
     private long notLoaded;
     private @Nullable Long hashOfAll;
 
-    OwnClasses(ApplicationContent content, List<Class<?>> beans) throws IOException {
+    /** Returns the classes beside some beans, of which there is at least one. */
+    static OwnClasses of(ApplicationContent content, List<Class<?>> beans) throws IOException {
+        if (!content.listsOwnClasses()) {
+            // Which classes are known then depends on the beans.
+            return new OwnClasses(content, beans);
+        }
+        Set<String> sources = beans.stream().map(ClassPath::codeSource).collect(Collectors.toSet());
+        synchronized (KNOWN) {
+            Map<Set<String>, OwnClasses> ofLoader =
+                    KNOWN.computeIfAbsent(beans.getFirst().getClassLoader(), any -> new HashMap<>());
+            OwnClasses known = ofLoader.get(sources);
+            if (known == null) {
+                known = new OwnClasses(content, beans);
+                ofLoader.put(sources, known);
+            }
+            return known;
+        }
+    }
+
+    private OwnClasses(ApplicationContent content, List<Class<?>> beans) throws IOException {
         Map<String, Long> files = content.ownFiles();
         tooMany = files.keySet().stream().filter(ContentRules::isClass).count() > CLASSES_MAX;
         files.forEach((file, checksum) -> {
@@ -59,37 +85,37 @@ final class OwnClasses {
         return tooMany;
     }
 
-    /** Returns the class with a binary or an internal name, or null if it is not one of these. */
-    @Nullable
-    Class<?> find(String name) {
-        return byName.get(name.replace('/', '.'));
+    /** Returns whether a binary or an internal name is that of one of these classes. */
+    boolean has(String name) {
+        return names.contains(name.replace('/', '.'));
     }
 
-    /** Returns the subtypes of a type, or the interceptors and decorators with an annotation of that type. */
-    List<Class<?>> substitutes(Class<?> type) {
-        return substitutes.getOrDefault(type, List.of());
+    /** Returns the names of the subtypes of a type, or of the interceptors and decorators with that annotation. */
+    List<String> substitutes(Class<?> type) {
+        return substitutes.getOrDefault(type.getName(), List.of());
     }
 
     /** Returns the classes that service files name. */
-    List<Class<?>> services() {
+    List<String> services() {
         return services;
     }
 
-    NormalizedClass normalized(Class<?> type) throws IOException {
-        NormalizedClass known = normalized.get(type);
+    synchronized NormalizedClass normalized(Class<?> type) throws IOException {
+        NormalizedClass known = normalized.get(type.getName());
         if (known == null) {
             known = NormalizedClass.of(type);
-            normalized.put(type, known);
+            normalized.put(type.getName(), known);
         }
         return known;
     }
 
-    /** Returns the hash of all methods of all classes. */
-    long hashOfAll() throws IOException {
+    /** Returns the hash of all methods of all classes, which {@code loader} finds by their names. */
+    synchronized long hashOfAll(Function<String, Optional<Class<?>>> loader) throws IOException {
         if (hashOfAll == null) {
             long sum = notLoaded;
-            for (Class<?> type : byName.values()) {
-                NormalizedClass file = normalized(type);
+            for (String name : names) {
+                NormalizedClass file =
+                        normalized(loader.apply(name).orElseThrow(() -> new IOException(name + " is gone")));
                 sum += file.declaration().hash;
                 sum += file.methods().values().stream()
                         .mapToLong(part -> part.hash)
@@ -111,7 +137,7 @@ final class OwnClasses {
     }
 
     private void index(Class<?> type) {
-        byName.put(type.getName(), type);
+        names.add(type.getName());
         List<Class<?>> keys = supertypes(type);
         List<Class<?>> annotations = new ArrayList<>();
         for (Annotation annotation : type.getDeclaredAnnotations()) {
@@ -123,8 +149,9 @@ final class OwnClasses {
         // Types such as Object, Record and Serializable would relate almost all classes.
         keys.removeIf(key -> Classes.isOfJdk(key)
                 && (!key.isInterface() || key == Annotation.class || key.getMethods().length == 0));
-        keys.forEach(key ->
-                substitutes.computeIfAbsent(key, any -> new ArrayList<>()).add(type));
+        keys.forEach(key -> substitutes
+                .computeIfAbsent(key.getName(), any -> new ArrayList<>())
+                .add(type.getName()));
     }
 
     private void readServices(String file, Class<?> bean) throws IOException {
@@ -134,8 +161,8 @@ final class OwnClasses {
             try (InputStream in = connection.getInputStream()) {
                 new String(in.readAllBytes(), StandardCharsets.UTF_8)
                         .lines()
-                        .map(line -> byName.get(line.replaceFirst("#.*", "").strip()))
-                        .filter(Objects::nonNull)
+                        .map(line -> line.replaceFirst("#.*", "").strip())
+                        .filter(names::contains)
                         .forEach(services::add);
             }
         }

@@ -73,7 +73,8 @@ public final class FailureCodec {
                 open.addAll(List.of(type.getPermittedSubclasses()));
             }
             if (!registry.containsKey(type.getName())) {
-                registry.put(type.getName(), FailureType.build(codecs, type, where, problems, allocates));
+                FailureType built = FailureType.build(codecs, type, where, problems, allocates);
+                FailureText.names(type).forEach(name -> registry.putIfAbsent(name, built));
             }
         }
         return new FailureCodec(registry, problems);
@@ -102,6 +103,16 @@ public final class FailureCodec {
         return !className.startsWith("java.")
                 && !className.startsWith("jakarta.")
                 && (type == null || !type.canRebuild() || !type.isWhole());
+    }
+
+    /** Returns the sorted names under which the application's own exceptions are encoded. */
+    public List<String> ownNames() {
+        return registry.values().stream()
+                .map(each -> FailureText.names(each.type()).getFirst())
+                .filter(name -> !name.startsWith("java.") && !name.startsWith("jakarta."))
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns whether a class is common or declared. */

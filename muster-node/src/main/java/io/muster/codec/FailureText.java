@@ -1,5 +1,8 @@
 package io.muster.codec;
 
+import io.muster.Formerly;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +22,19 @@ final class FailureText {
     private FailureText() {}
 
     static String className(Throwable thrown) {
-        return wellFormed(thrown.getClass().getName());
+        return wellFormed(names(thrown.getClass()).getFirst());
+    }
+
+    /** Returns the binary names that an exception class has had by {@link Formerly}, and then its own. */
+    static List<String> names(Class<?> type) {
+        Formerly formerly = type.getAnnotation(Formerly.class);
+        String outer = type.getName()
+                .substring(0, type.getName().length() - type.getSimpleName().length());
+        return Stream.concat(
+                        Stream.of(formerly == null ? new String[0] : formerly.value())
+                                .map(name -> name.contains(".") ? name : outer + name),
+                        Stream.of(type.getName()))
+                .toList();
     }
 
     static @Nullable String message(Throwable thrown) {

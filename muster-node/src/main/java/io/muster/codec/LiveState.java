@@ -2,6 +2,7 @@ package io.muster.codec;
 
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +51,11 @@ public final class LiveState {
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> absent = new TreeSet<>();
 
+    // During the calls of a MapBaseline: the fields that are written as changes, and those that hold a copy.
+    private Map<Integer, MapChanges> changes = Map.of();
+    private BitSet kept = new BitSet();
+    private final BitSet patchable = new BitSet();
+
     LiveState(List<StateField> fields, Object instance, RemovedMembers removed, Subclasses subclasses) {
         this.subclasses = subclasses;
         this.fields = fields;
@@ -63,6 +69,7 @@ public final class LiveState {
                 }
             }
             initial[i] = fields.get(i).value(instance);
+            patchable.set(i, MapChanges.isPatchable(initial[i]));
         }
         // A stream has no size limit, and the initial state may hold a large array.
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -106,7 +113,7 @@ public final class LiveState {
 
     void write(Packer out, StateSurvey survey) {
         List<NotedWriter> writers = IntStream.range(0, fields.size())
-                .mapToObj(i -> survey.writer(this, i))
+                .mapToObj(i -> changesOf(i, survey) == null ? survey.writer(this, i) : new NotedWriter(null))
                 .toList();
         boolean noted = writers.stream().anyMatch(NotedWriter::hasNotes);
         // depth counts from each field, as it does for arguments and digests
@@ -127,8 +134,46 @@ public final class LiveState {
         }
         for (int i = 0; i < fields.size(); i++) {
             int field = i;
-            writers.get(i).write(out, to -> write(to, field));
+            MapChanges changed = changesOf(i, survey);
+            writers.get(i).write(out, changed == null ? to -> write(to, field) : changed::writePatch);
         }
+    }
+
+    private @Nullable MapChanges changesOf(int field, StateSurvey survey) {
+        MapChanges changed = changes.get(field);
+        return changed != null
+                        && changed.leadTo(value(field))
+                        && survey.writer(this, field).isUnshared()
+                ? changed
+                : null;
+    }
+
+    /** Makes the next snapshots hold only the changes of some fields, by their indexes. */
+    void writeChanges(Map<Integer, MapChanges> ofFields) {
+        changes = ofFields;
+    }
+
+    /**
+     * Returns the map in a field if its changes can be written and read, and otherwise null. It must be the one that
+     * the constructor has made, because a copy records neither its class nor its comparator.
+     */
+    @Nullable
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    Map<?, ?> patchable(int field) {
+        return patchable.get(field) && value(field) == initial[field] ? (Map<?, ?>) initial[field] : null;
+    }
+
+    /** Resets the state, loads the fields of a {@link MapBaseline}, and returns the indexes of the patchable ones. */
+    BitSet readCopy(Unpacker in) {
+        reset();
+        BitSet filled = fill(in, false);
+        filled.and(patchable);
+        return filled;
+    }
+
+    /** Makes resets leave the fields with some indexes as they are, so that their changes can be read. */
+    void keep(BitSet indexes) {
+        kept = indexes;
     }
 
     void write(Packer out, int field) {
@@ -191,7 +236,7 @@ public final class LiveState {
      */
     public void read(Unpacker in) {
         reset();
-        fill(in);
+        fill(in, false);
     }
 
     /** Skips what {@link #write} wrote for a class that no longer exists, and reports its values to {@link Losses}. */
@@ -200,7 +245,7 @@ public final class LiveState {
             if (id.equals(NOTES)) {
                 in.skip();
             } else {
-                Losses.skip(in, owner + "." + name(id));
+                Losses.skip(in, Losses.ofBean(owner + "." + name(id)));
             }
         }
     }
@@ -217,7 +262,7 @@ public final class LiveState {
 
     /** Restores the initial state of the object. */
     public void reset() {
-        fill(new Unpacker(blank));
+        fill(new Unpacker(blank), true);
         fields.forEach(field -> absent.add(field.names().current()));
     }
 
@@ -231,7 +276,8 @@ public final class LiveState {
         return Collections.unmodifiableSet(absent);
     }
 
-    private void fill(Unpacker in) {
+    /** Reads fields, and returns their indexes. */
+    private BitSet fill(Unpacker in, boolean resets) {
         List<String> ids = ids(in);
         if (new HashSet<>(ids).size() < ids.size()) {
             throw in.malformed("a field occurs twice: " + ids);
@@ -246,9 +292,15 @@ public final class LiveState {
         for (int i = 0; i < places.length; i++) {
             restorer.expect(notes.get(i), places[i] == NONE ? null : initial[places[i]]);
         }
+        BitSet filled = new BitSet();
         for (int i = 0; i < places.length; i++) {
             int place = places[i];
-            if (place != NONE) {
+            if (place != NONE && kept.get(place) && resets) {
+                in.skip();
+            } else if (place != NONE && kept.get(place) && fields.get(place).patch(in, instance)) {
+                absent.remove(fields.get(place).names().current());
+            } else if (place != NONE) {
+                filled.set(place);
                 List<Note> ofField = notes.get(i);
                 restorer.begin(in, ofField, subclasses);
                 boolean noted = !ofField.isEmpty() && ofField.getFirst().position() == 0;
@@ -259,6 +311,7 @@ public final class LiveState {
                 lost.add(name(ids.get(i)));
             }
         }
+        return filled;
     }
 
     /** Reads the notes of each stored field, and removes their id from {@code ids}. */

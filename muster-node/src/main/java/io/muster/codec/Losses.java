@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class Losses implements AutoCloseable {
 
     private static final int NAMES_MAX = 64;
+    private static final String OF_BEAN = " of a deleted bean";
     private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
 
     /** The encodings of nil, false, 0, an empty string, array, map and byte string, and both kinds of 0.0. */
@@ -87,6 +88,16 @@ public final class Losses implements AutoCloseable {
 
     boolean acceptsRenames() {
         return acceptsRenames;
+    }
+
+    /** Returns the name under which a field of a deleted bean is recorded. {@code field} is {@code Bean.field}. */
+    public static String ofBean(String field) {
+        return field + OF_BEAN;
+    }
+
+    /** Returns the name of the deleted bean that a loss belongs to, or null if its class still exists. */
+    public static @Nullable String beanOf(String loss) {
+        return loss.endsWith(OF_BEAN) ? loss.substring(0, loss.lastIndexOf('.')) : null;
     }
 
     /** Skips the next value, and records {@code member} on the current thread unless the value is empty. */

@@ -29,12 +29,23 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         int count = value.size();
         out.map(count);
         if (out.canWait(count) && key.isPlain() && inner.isPlain()) {
-            Map<Object, Object> held =
-                    value instanceof LargeMap<Object, Object> large ? large.freeze() : Pairs.of(value);
+            Map<Object, Object> held = freeze(value);
             out.later(rest -> write(rest, held, count));
         } else if (count > 0) {
             write(out, value, count);
         }
+        out.end();
+    }
+
+    /** Returns a view of the entries that a map has now, which another thread may iterate. */
+    static Map<Object, Object> freeze(Map<Object, Object> map) {
+        return map instanceof LargeMap<Object, Object> large ? large.freeze() : Pairs.of(map);
+    }
+
+    /** Writes a map without its class. */
+    void writeEntries(Packer out, Map<Object, Object> value) {
+        out.map(value.size());
+        write(out, value, value.size());
         out.end();
     }
 

@@ -45,6 +45,11 @@ final class NotedWriter implements Tracker {
         return !notes.isEmpty();
     }
 
+    /** Returns whether the notes say no more of the field than the form of a container that nothing else refers to. */
+    boolean isUnshared() {
+        return notes.stream().allMatch(note -> note.id() == 0 && note.wrappers().isEmpty());
+    }
+
     /** Returns the notes with their positions. {@code field} writes the field to a packer. */
     List<Note> measure(Consumer<Packer> field) {
         if (hasNotes() && !measured) {

@@ -10,7 +10,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -112,6 +114,28 @@ public final class ObjectState {
             sum = Digests.then(sum, field.digest(instance));
         }
         return sum;
+    }
+
+    /** Returns whether {@link #freezeDigest} leaves most of the work for later. */
+    public boolean isHashedLater(Object instance) {
+        return fields.stream().anyMatch(field -> field.isHashedLater(instance));
+    }
+
+    /** Returns what computes the present {@link #digest} once, on any thread. */
+    public LongSupplier freezeDigest(Object instance) {
+        check(instance);
+        List<LongSupplier> frozen =
+                fields.stream().map(field -> field.freezeDigest(instance)).toList();
+        return () -> frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(fields.size(), Digests::then);
+    }
+
+    /** Returns the codec of each field under each of its names, which begin with {@code prefix}. */
+    public SortedMap<String, List<TypeCodec<?>>> places(String prefix) {
+        SortedMap<String, List<TypeCodec<?>>> places = new TreeMap<>();
+        for (StateField field : fields) {
+            field.names().accepted().forEach(name -> places.putIfAbsent(prefix + name, List.of(field.codec())));
+        }
+        return places;
     }
 
     /** Like {@link #digest}, but a large field counts only by its number of elements, which bounds the cost. */

@@ -4,10 +4,18 @@ import io.muster.Sensitive;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A state field of an object, with its id, accessors and codec. */
 public final class StateField {
+    /** The number of elements from which a digest would hold up writes for milliseconds. */
+    private static final int HASHED_LATER_MIN = 50_000;
+
     private final Names owner;
     private final Names names;
     private final String storedId;
@@ -98,6 +106,11 @@ public final class StateField {
         }
     }
 
+    /** Applies the {@link MapChanges} that are next, or returns false if a whole value is next. */
+    boolean patch(Unpacker in, Object instance) {
+        return MapChanges.patch(in, codec.shape(), getter.get(instance));
+    }
+
     /** A build in which the field was not final may have put another kind of collection there. */
     @SuppressWarnings("ReferenceEquality") // a list that was decoded in place must not be cleared
     private static boolean refills(Object initial, Object value, Note note) {
@@ -116,6 +129,34 @@ public final class StateField {
     }
 
     long digest(Object instance) {
-        return Digests.then(idDigest, codec.digest(getter.get(instance)));
+        return digestOf(getter.get(instance));
+    }
+
+    private long digestOf(@Nullable Object value) {
+        return Digests.then(idDigest, codec.digest(value));
+    }
+
+    /** Returns whether the value is a map or collection of so many immutable elements that it is hashed later. */
+    boolean isHashedLater(Object instance) {
+        Shape<?> shape = codec.shape();
+        boolean plain = shape instanceof MapShape map
+                ? map.key().isPlain() && map.inner().isPlain()
+                : shape instanceof CollectionShape collection
+                        && collection.inner().isPlain();
+        return plain && ValueCount.knownSize(shape, getter.get(instance)) >= HASHED_LATER_MIN;
+    }
+
+    /** Returns what computes the present {@link #digest} on any thread. */
+    @SuppressWarnings("unchecked") // the value has the type of the shape
+    LongSupplier freezeDigest(Object instance) {
+        if (!isHashedLater(instance)) {
+            long digest = digest(instance);
+            return () -> digest;
+        }
+        Object value = Objects.requireNonNull(getter.get(instance));
+        Object frozen = value instanceof Map<?, ?> map
+                ? MapShape.freeze((Map<Object, Object>) map)
+                : Arrays.asList(((Collection<?>) value).toArray());
+        return () -> digestOf(frozen);
     }
 }

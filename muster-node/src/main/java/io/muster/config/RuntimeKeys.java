@@ -133,11 +133,11 @@ public final class RuntimeKeys {
             .describe("How long a stopping voter keeps voting while the nodes that stay have no quorum without it."
                     + " This time comes on top of `muster.shutdown.timeout`.");
 
-    public static final ConfigKey<String> RELEASE = KEYS.text("muster.release")
-            .byDefault("off")
+    public static final ConfigKey<Optional<String>> RELEASE = KEYS.text("muster.release")
+            .optional("`auto` in a new cluster; any other keeps its mode")
             .describe("`auto` lets a deployment change replicated beans: only nodes with the same code"
-                    + " apply writes, and the group switches to new code when most nodes run it. Any"
-                    + " other text than `off` does the same, and counts as part of the code.");
+                    + " apply writes, and the group switches to new code when most nodes run it. `off` starts a"
+                    + " cluster without releases. Any other text means `auto`, and counts as part of the code.");
 
     public static final ConfigKey<String> CONFIG_UNKNOWN = KEYS.choice("muster.config.unknown", "error", "warn")
             .byDefault("error")

@@ -4,6 +4,7 @@ import io.muster.codec.StateObject;
 import io.muster.spi.CommandHandler;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * A handler whose state is in fields that Muster saves. A handler that wraps another asks that one. The methods are
@@ -19,6 +20,16 @@ public interface Inspectable {
      */
     default OptionalLong boundedDigest() {
         return OptionalLong.empty();
+    }
+
+    /** Returns whether the state is so large that another thread should hash it, and can be frozen for that. */
+    default boolean isHashedLater() {
+        return false;
+    }
+
+    /** Returns what computes the present {@link CommandHandler#comparedDigest} once, on any thread. */
+    default LongSupplier freezeDigest() {
+        throw new IllegalStateException("the state cannot be frozen");
     }
 
     /** Returns the view of any handler. It is empty if Muster does not know the handler's state. */

@@ -25,7 +25,10 @@ import io.muster.node.env.NodeMetrics;
 import io.muster.node.groups.GroupCatalog;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.release.OutlineFile;
+import io.muster.node.release.StoredDataCheck;
 import io.muster.node.request.NodeRequests;
+import io.muster.node.storage.DevelopmentData;
 import io.muster.node.storage.ForcedRecovery;
 import io.muster.node.storage.GroupIds;
 import io.muster.node.storage.InitialVoters;
@@ -49,6 +52,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -79,6 +83,7 @@ public final class NodeAssembly {
     private final Host host;
     private final NodeWiring wiring;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
+    private boolean movedAside;
 
     public NodeAssembly(
             MusterConfig config, Map<String, CommandHandler> handlers, long schema, NodeEnvironment environment) {
@@ -299,10 +304,29 @@ public final class NodeAssembly {
                 config.client() ? Set.of() : GroupIds.placed(ids, config),
                 environment,
                 storageProvider);
+        OutlineFile outlines;
+        String unfit;
         try {
             StagedBackup.discardUnused(config);
             new OrphanedGroups(storage, ids.values(), createsGroups())
                     .settle(config.storage().retired(), ids.keySet());
+            outlines = new OutlineFile(storage);
+            boolean expendable = !movedAside && DevelopmentData.isExpendable(config, storageProvider);
+            String problem = new StoredDataCheck(config, storage, outlines, expendable).check(handlers, ids);
+            if (problem != null && !expendable) {
+                throw new DeploymentRejectedException(List.of(problem));
+            }
+            unfit = problem;
+        } catch (RuntimeException e) {
+            storage.close();
+            throw e;
+        }
+        if (unfit != null) {
+            storage.close();
+            moveAside(unfit);
+            return form(origin, first);
+        }
+        try {
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
             PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
             peerAdmission.peerRegistry().useServiceCommands(serviceCommands());
@@ -315,7 +339,7 @@ public final class NodeAssembly {
                     config.client() ? peerAdmission.asClient() : peerAdmission,
                     metadata.current().incarnation());
             try {
-                return wiring.wire(storage, ids, transport, peerAdmission, metadata, first);
+                return wiring.wire(storage, outlines, ids, transport, peerAdmission, metadata, first);
             } catch (RuntimeException e) {
                 transport.close();
                 throw e;
@@ -324,6 +348,16 @@ public final class NodeAssembly {
             storage.close();
             throw e;
         }
+    }
+
+    private void moveAside(String reason) {
+        movedAside = true;
+        Path aside = DevelopmentData.moveAside(
+                Objects.requireNonNull(config.storage().dataDirectory()));
+        LOG.log(
+                Level.WARNING,
+                "this development node starts empty, and has moved its data to " + aside
+                        + ". To use the data again, move it" + " back. " + reason);
     }
 
     private Set<Integer> serviceCommands() {

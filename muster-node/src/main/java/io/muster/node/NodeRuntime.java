@@ -207,6 +207,7 @@ final class NodeRuntime implements RunningNode {
         parts.releases().stop();
         if (health.failure() == null) {
             publishStopping();
+            awaitBriefly(parts.releases()::endPreparations, drained);
             transferLeaderships(drained);
             awaitBriefly(
                     () -> parts.groups().values().stream()
@@ -224,6 +225,8 @@ final class NodeRuntime implements RunningNode {
                 new QuorumHold(parts, loop, stoppingPeers, host).await();
             }
             deadline += parts.environment().nanoTime() - began;
+            // A standby may have begun another meanwhile.
+            awaitBriefly(parts.releases()::endPreparations, deadline);
         }
         stopThreads(deadline);
         network.close();

@@ -33,6 +33,7 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeContext;
 import io.muster.node.peer.NodeMetadataWriter;
 import io.muster.node.peer.PeerAdmission;
+import io.muster.node.release.OutlineFile;
 import io.muster.node.release.Releases;
 import io.muster.node.request.NodeRequests;
 import io.muster.node.request.RequestRouter;
@@ -124,6 +125,7 @@ final class NodeWiring {
      */
     RunningNode wire(
             NodeStorage storage,
+            OutlineFile outlines,
             Map<String, Integer> ids,
             Transport transport,
             PeerAdmission peerAdmission,
@@ -162,7 +164,7 @@ final class NodeWiring {
                 storage.snapshots(),
                 metadata,
                 storage.release(),
-                releases(table.staticGroups(), access, storage),
+                releases(table.staticGroups(), access, storage, outlines),
                 builds,
                 failedWrites,
                 new Repairs(access),
@@ -211,8 +213,9 @@ final class NodeWiring {
                 failure -> supervisor.fail(NodeHealth.Part.APPLIER, failure));
     }
 
-    private static Releases releases(Map<String, LocalGroup> groups, NodeAccess access, NodeStorage storage) {
-        Releases releases = new Releases(groups, access, storage);
+    private static Releases releases(
+            Map<String, LocalGroup> groups, NodeAccess access, NodeStorage storage, OutlineFile outlines) {
+        Releases releases = new Releases(groups, access, storage, outlines);
         ReadRouting.connect(groups, access, releases);
         return releases;
     }
@@ -237,7 +240,8 @@ final class NodeWiring {
                 view,
                 builds,
                 new KeptSnapshots(storage.files(), config.node(), environment.clock()),
-                recovery);
+                recovery,
+                shared.host);
     }
 
     private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {

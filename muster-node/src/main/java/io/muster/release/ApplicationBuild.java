@@ -3,6 +3,7 @@ package io.muster.release;
 import io.muster.codec.CommandSchema;
 import io.muster.spi.CommandHandler;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,8 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fingerprint returns a hash of all code that a command can run; the first call may take long
  * @param commands what this build can read
+ * @param outline returns what this build stores and offers, or null if that is not known; a call may take long
  */
-public record ApplicationBuild(LongSupplier fingerprint, CommandSchema commands) {
+public record ApplicationBuild(
+        LongSupplier fingerprint, CommandSchema commands, Supplier<@Nullable CodeOutline> outline) {
     /** A handler that may know its build. A handler that wraps another asks that one. */
     public interface Provider {
         /** Returns the handler's build, or null if it is not known. Any thread may call this. */

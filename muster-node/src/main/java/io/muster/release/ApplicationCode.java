@@ -1,8 +1,10 @@
 package io.muster.release;
 
 import io.muster.ApplyContext;
+import io.muster.codec.Baseline;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +32,43 @@ public interface ApplicationCode {
         return handler instanceof Provider provider ? provider.applicationCode() : null;
     }
 
-    /** Returns a hash of all code that a command can run. Any thread may call this, and it may take long. */
+    /**
+     * Returns a hash of the classes that a command can reach, by which earlier versions have named the release. Any
+     * thread may call this, and it may take long.
+     */
     long fingerprint();
+
+    /**
+     * Returns a hash of all files of the application, or 0 if the fingerprint covers them. Thread-safe.
+     */
+    default long content() {
+        return 0;
+    }
+
+    /** Returns the name of a class whose changes no hash would show, or null if there is none. */
+    default @Nullable String unreadable() {
+        return null;
+    }
+
+    /** Returns the name of a migration, which only a switch runs, or null if there is none. */
+    default @Nullable String migration() {
+        return null;
+    }
+
+    /**
+     * Tells a standby what the active release offers, or with null that this is not known. Thread-safe.
+     */
+    default void onActive(@Nullable CodeOutline active) {}
+
+    /** Freezes the large parts of the state, or returns null if it has none whose changes could be followed. */
+    default @Nullable Baseline baseline() {
+        return null;
+    }
+
+    /** Loads what the {@link #baseline} of another release has written, in place of the state. */
+    default Baseline.Copy loadBaseline(InputStream in) throws IOException {
+        throw new IllegalStateException("this release cannot load a part of its state");
+    }
 
     /**
      * Returns what this code does not know of a command, such as its method or a component, or null if it knows all.
@@ -45,11 +82,11 @@ public interface ApplicationCode {
     /**
      * Loads a state that another release has saved, and runs the migrations that the state has not had.
      *
-     * @param context the index and time that migrations see
+     * @param context the index and time that migrations see, or null to run none
      * @return the stored values that this code has no place for
      * @throws RuntimeException if this code cannot take the state; it must still be able to load another
      */
-    List<String> adopt(Load load, ApplyContext context) throws IOException;
+    List<String> adopt(Load load, @Nullable ApplyContext context) throws IOException;
 
     /**
      * Runs the read of a standby, under the shared lock.

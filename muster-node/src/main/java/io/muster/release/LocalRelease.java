@@ -1,6 +1,7 @@
 package io.muster.release;
 
 import java.nio.charset.StandardCharsets;
+import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 
 /** The release that this node runs in one group. Thread-safe. */
@@ -36,15 +37,35 @@ public final class LocalRelease {
         return nanoTime.getAsLong();
     }
 
-    /** Returns the positive number of the release. The first call reads class files, so only releases cause one. */
+    /** Returns the positive number of the release. The first call reads the application's files. */
     public long id() {
         if (id == 0) {
-            long hash = code.fingerprint();
-            for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
-                hash = (hash ^ (each & 0xff)) * FNV_PRIME;
-            }
-            id = Math.max(1, (hash ^ (hash >>> 32)) & BITS);
+            long content = code.content();
+            // Every bit depends on all others, so that the names of releases differ from their first digits.
+            id = content == 0 ? formerId() : positive(new SplittableRandom(hash() ^ content).nextLong());
         }
         return id;
+    }
+
+    /** Returns the number that earlier versions of Muster have given to the same classes. */
+    public long formerId() {
+        return positive(hash());
+    }
+
+    /** Returns what the configuration adds to the code. */
+    public String text() {
+        return text;
+    }
+
+    private long hash() {
+        long hash = code.fingerprint();
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+            hash = (hash ^ (each & 0xff)) * FNV_PRIME;
+        }
+        return hash;
+    }
+
+    private static long positive(long hash) {
+        return Math.max(1, (hash ^ (hash >>> 32)) & BITS);
     }
 }

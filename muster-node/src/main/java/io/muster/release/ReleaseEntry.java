@@ -29,11 +29,20 @@ public sealed interface ReleaseEntry {
      */
     record Seal(long after, long target, long patienceMillis) implements ReleaseEntry {}
 
+    /**
+     * Asks a replica to copy its {@link io.muster.codec.Baseline} into the log, while writes continue. It is encoded as
+     * a seal with a negative index, which earlier versions ignore.
+     *
+     * @param after the index at which the previous switch ended
+     * @param patienceMillis how long replicas wait for the next step
+     */
+    record Prepare(long after, long target, long patienceMillis) implements ReleaseEntry {}
+
     /** States that a member has applied no command of the active release after {@code index}. */
     record Report(long seal, long member, long index) implements ReleaseEntry {}
 
     /**
-     * A part of the base.
+     * A part of the base, or of the baseline if {@code seal} is the index of a {@link Prepare}.
      *
      * @param attempt counts the donors of one seal from 1; a donor takes over with the next number and offset 0
      * @param donor identifies one copy of the base, so that parts of different copies are never mixed
@@ -43,7 +52,7 @@ public sealed interface ReleaseEntry {
     /** Ends a switch by making its target the active release. */
     record Open(long seal) implements ReleaseEntry {}
 
-    /** Ends a switch without a change. */
+    /** Ends a switch, or the preparation at the index {@code seal}, without a change. */
     record Abort(long seal, String reason) implements ReleaseEntry {}
 
     /** Lets the switch to a release begin although its pause may outlast the timeout of writes. */
@@ -67,6 +76,7 @@ public sealed interface ReleaseEntry {
                 out.string(entry.problem);
             }
             case Seal entry -> numbers(out, 2, entry.after, entry.target, entry.patienceMillis);
+            case Prepare entry -> numbers(out, 2, ~entry.after, entry.target, entry.patienceMillis);
             case Report entry -> numbers(out, 3, entry.seal, entry.member, entry.index);
             case Chunk entry -> {
                 numbers(out, 4, entry.seal, entry.attempt, entry.donor, entry.offset, entry.total);
@@ -81,6 +91,10 @@ public sealed interface ReleaseEntry {
             case AcceptLoss entry -> numbers(out, 8, entry.release);
         }
         return out.toByteArray();
+    }
+
+    private static ReleaseEntry sealOrPrepare(long after, long target, long patienceMillis) {
+        return after < 0 ? new Prepare(~after, target, patienceMillis) : new Seal(after, target, patienceMillis);
     }
 
     private static void numbers(Packer out, long... numbers) {
@@ -99,7 +113,7 @@ public sealed interface ReleaseEntry {
         ReleaseEntry entry =
                 switch (type) {
                     case 1 -> new Announce(in.integer(), in.integer(), in.integer(), text(in.string()));
-                    case 2 -> new Seal(in.integer(), in.integer(), in.integer());
+                    case 2 -> sealOrPrepare(in.integer(), in.integer(), in.integer());
                     case 3 -> new Report(in.integer(), in.integer(), in.integer());
                     case 4 ->
                         new Chunk(

@@ -7,18 +7,26 @@ import java.util.Locale;
 /**
  * The value of {@code muster.release}.
  *
- * @param enabled whether this node asks for releases; once one has opened, nodes without the key take part too
+ * @param mode whether this node asks for releases; once one has opened, every node takes part
  * @param text what the value adds to the fingerprint of the code
  */
-public record ReleaseKey(boolean enabled, String text) {
+public record ReleaseKey(Mode mode, String text) {
+    /** Whether a node asks for releases. */
+    public enum Mode {
+        ON,
+        OFF,
+        /** The key is not set, so only a new cluster has releases. */
+        IF_NEW
+    }
 
     /** Reads the key. The usual words for yes and no mean {@code auto} and {@code off}. */
     public static ReleaseKey of(MusterConfig config) {
-        String value = config.get(RuntimeKeys.RELEASE).strip();
+        String value = config.get(RuntimeKeys.RELEASE).orElse("").strip();
         return switch (value.toLowerCase(Locale.ROOT)) {
-            case "", "off", "false", "no", "none", "disabled" -> new ReleaseKey(false, "");
-            case "auto", "on", "true", "yes", "enabled" -> new ReleaseKey(true, "");
-            default -> new ReleaseKey(true, value);
+            case "" -> new ReleaseKey(Mode.IF_NEW, "");
+            case "off", "false", "no", "none", "disabled" -> new ReleaseKey(Mode.OFF, "");
+            case "auto", "on", "true", "yes", "enabled" -> new ReleaseKey(Mode.ON, "");
+            default -> new ReleaseKey(Mode.ON, value);
         };
     }
 }

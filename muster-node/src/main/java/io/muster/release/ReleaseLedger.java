@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ public final class ReleaseLedger {
     private EntryId recovery = EntryId.ZERO;
     private SortedMap<Long, Announcement> announcements = Collections.emptySortedMap();
     private @Nullable Switch pending;
+    private @Nullable Preparation preparation;
 
     /**
      * The latest {@link ReleaseEntry.Announce} of a member.
@@ -55,6 +57,7 @@ public final class ReleaseLedger {
         next.recovery = recovery;
         next.announcements = announcements;
         next.pending = pending;
+        next.preparation = preparation;
         return next;
     }
 
@@ -116,6 +119,11 @@ public final class ReleaseLedger {
     /** Returns the switch that is under way, or null. */
     public @Nullable Switch pending() {
         return pending;
+    }
+
+    /** Returns the preparation that is under way, or that the pending switch rests on, or null. */
+    public @Nullable Preparation preparation() {
+        return preparation;
     }
 
     /** Returns the release that a member last announced. A member that never did counts as a replica. */
@@ -197,14 +205,7 @@ public final class ReleaseLedger {
         switch (entry) {
             case ReleaseEntry.Seal seal
             when open == null && seal.after() == resolved && isOther(seal.target()) ->
-                next.pending = new Switch(
-                        index,
-                        millis,
-                        seal.target(),
-                        seal.patienceMillis(),
-                        lastCommand,
-                        Collections.emptySortedMap(),
-                        Switch.Base.NONE);
+                next.seal(seal, index, millis, lastCommand);
             case ReleaseEntry.Announce announce when !isEmpty() -> next.announce(announce, index);
             case ReleaseEntry.Report report
             when open != null && report.seal() == open.seal() -> next.pending = open.with(report);
@@ -216,6 +217,7 @@ public final class ReleaseLedger {
             case ReleaseEntry.Abort abort
             when open != null && abort.seal() == open.seal() -> {
                 next.pending = null;
+                next.preparation = null;
                 next.resolved = index;
                 next.aborts++;
                 next.abortReason = abort.reason();
@@ -224,10 +226,39 @@ public final class ReleaseLedger {
             case ReleaseEntry.AcceptLoss(long release)
             when !isEmpty() && isOther(release) -> next.lossAccepted = release;
             default -> {
-                return this;
+                next.preparation = open == null ? preparationAfter(entry, index) : preparation;
+                return Objects.equals(next.preparation, preparation) ? this : next;
             }
         }
         return next;
+    }
+
+    /** Earlier versions ignore a preparation, so its entries must change nothing else. */
+    private @Nullable Preparation preparationAfter(ReleaseEntry entry, long index) {
+        Preparation open = preparation;
+        return switch (entry) {
+            case ReleaseEntry.Prepare prepare
+            when open == null && active != 0 && prepare.after() == resolved && isOther(prepare.target()) ->
+                new Preparation(index, prepare.target(), prepare.patienceMillis(), Switch.Base.NONE);
+            case ReleaseEntry.Chunk chunk when open != null && chunk.seal() == open.index() -> open.after(chunk);
+            case ReleaseEntry.Abort abort when open != null && abort.seal() == open.index() -> null;
+            default -> open;
+        };
+    }
+
+    private void seal(ReleaseEntry.Seal seal, long index, long millis, long lastCommand) {
+        pending = new Switch(
+                index,
+                millis,
+                seal.target(),
+                seal.patienceMillis(),
+                lastCommand,
+                Collections.emptySortedMap(),
+                Switch.Base.NONE);
+        if (preparation != null
+                && (preparation.target() != seal.target() || !preparation.copy().isComplete())) {
+            preparation = null;
+        }
     }
 
     private boolean isOther(long release) {
@@ -239,6 +270,7 @@ public final class ReleaseLedger {
         opened = index;
         resolved = index;
         pending = null;
+        preparation = null;
         aborts = 0;
         abortReason = "";
         // An operator's consent holds for the state that the operator knew, not for a later deployment.

@@ -1,6 +1,8 @@
 package io.muster.release;
 
+import io.muster.codec.Losses;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,14 +12,27 @@ import org.jspecify.annotations.Nullable;
  * @param failure why it could not be loaded or migrated, or null
  * @param losses the stored values that the code has no place for
  * @param nanos how long it took
+ * @param pause what a switch with this state is expected to cost
  */
-public record Trial(long index, @Nullable String failure, List<String> losses, long nanos) {
-
+public record Trial(long index, @Nullable String failure, List<String> losses, long nanos, Pause pause) {
     /** How a problem begins if an operator can accept it. */
     public static final String LOSS = "it would lose ";
 
     /** Leaves room for the remedy in a log entry. */
-    private static final int NAMES_CHARS_MAX = 180;
+    private static final int NAMES_CHARS_MAX = 130;
+
+    /**
+     * The predicted pause of a switch.
+     *
+     * @param nanos how long writes wait if the baseline has been copied before
+     * @param wholeNanos how long they wait if it has not
+     * @param bytes the size of the state
+     * @param baselineBytes the size of its baseline
+     */
+    public record Pause(long nanos, long wholeNanos, long bytes, long baselineBytes) {
+        /** The prediction for a state that was not measured. */
+        public static final Pause UNKNOWN = new Pause(0, 0, 0, 0);
+    }
 
     /** Returns why the release must not take the state, with the remedy, or null if it may. */
     public @Nullable String problem(boolean lossAccepted) {
@@ -25,7 +40,13 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
             return failure;
         }
         String names = String.join(", ", losses);
-        return LOSS + (names.length() <= NAMES_CHARS_MAX ? names : names.substring(0, NAMES_CHARS_MAX) + "..")
-                + ". Keep it in the code, name it in @Formerly or @Dropped, or run 'muster release accept-loss'";
+        String remedy = losses.stream()
+                .map(Losses::beanOf)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .map(bean -> "Keep the bean, annotate its new class with @Replicated(\"" + bean + "\")")
+                .orElse("Keep it in the code, name it in @Formerly or @Dropped");
+        return LOSS + (names.length() <= NAMES_CHARS_MAX ? names : names.substring(0, NAMES_CHARS_MAX) + "..") + ". "
+                + remedy + ", or run 'muster release accept-loss'";
     }
 }

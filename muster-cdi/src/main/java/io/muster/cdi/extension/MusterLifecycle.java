@@ -135,7 +135,7 @@ public final class MusterLifecycle {
                     beans,
                     plain,
                     published.queue(group, container),
-                    new BeanCode(group, beans, container));
+                    new BeanCode(beans, container));
             machines.put(group, machine);
             handlers.put(group, machine);
         });

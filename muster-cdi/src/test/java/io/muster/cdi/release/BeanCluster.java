@@ -35,6 +35,11 @@ final class BeanCluster implements AutoCloseable {
         this.ports = IntStream.range(0, size).mapToObj(node -> FreePort.lease()).toList();
     }
 
+    /** Makes starts and copies of the data fast, for tests without large commands. */
+    void useSmallSegments() {
+        properties.putAll(Map.of("muster.log.segment-size", "4MiB", "muster.limits.command-size", "256KiB"));
+    }
+
     /** Stops node 1, 2 or 3 if it runs, and starts it with the classes. */
     void start(int node, Class<?>... classes) {
         stop(node);

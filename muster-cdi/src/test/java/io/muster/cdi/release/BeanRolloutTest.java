@@ -163,7 +163,7 @@ class BeanRolloutTest {
 
     @Test
     void theKeyTakesEffectWhenTheLastMemberHasIt() {
-        cluster.properties.clear();
+        cluster.properties.put("muster.release", "off");
         startWithData();
         cluster.properties.put("muster.release", "auto");
 

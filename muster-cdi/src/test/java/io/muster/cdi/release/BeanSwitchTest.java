@@ -128,7 +128,7 @@ class BeanSwitchTest {
 
     @Test
     void aMigrationThatThrowsInTheFirstReleaseIsUndone() {
-        cluster.properties.clear();
+        cluster.properties.put("muster.release", "off");
         startWithData();
         cluster.properties.put("muster.release", "auto");
         cluster.start(1, WithFailingMigration.class);

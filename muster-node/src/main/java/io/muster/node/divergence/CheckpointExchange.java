@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Sends the checkpoints of one replica to all members, and compares them with those that the members send. Replicas
@@ -84,9 +85,7 @@ final class CheckpointExchange {
         Checkpoint theirs = report.checkpoint().comparable(sameClasses);
         Checkpoint kept = silent ? theirs.withTrail(Payload.EMPTY) : theirs;
         boolean repeated = kept.equals(latest.put(kept.index(), kept));
-        if (latest.size() > CheckpointHistory.KEPT) {
-            latest.pollFirstEntry();
-        }
+        CheckpointHistory.evict(latest, Function.identity());
         // Comparing an earlier index again would renew a difference that has ended since.
         CheckpointHistory.Own last = history.latest();
         return !repeated || last == null || kept.index() >= last.checkpoint().index();

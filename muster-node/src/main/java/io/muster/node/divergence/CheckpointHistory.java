@@ -8,6 +8,11 @@ import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +40,10 @@ final class CheckpointHistory {
 
     private static final int EXPENSIVE_RATIO = 600;
     private static final int NOTICE_SECONDS = 3;
+
+    /** A large state that was just loaded equals its source, and the node is busy with its first calls. */
+    private static final long SETTLING_NANOS = 30_000_000_000L;
+
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -53,6 +62,7 @@ final class CheckpointHistory {
     private long dueSecond;
     private final SnapshotWarnings snapshots;
     private long digestedAt;
+    private long restartedAt;
     private long inspectedIndex;
     private long nextInspection;
     private long lastCost;
@@ -62,11 +72,17 @@ final class CheckpointHistory {
     private boolean requested;
     private boolean hurried;
 
+    private @Nullable Pending pending;
+
+    /** A checkpoint whose digest another thread computes. The digest is null if that has failed. */
+    private record Pending(Own own, long began, CompletableFuture<@Nullable Long> digest, AtomicLong endedAt) {}
+
     CheckpointHistory(DivergenceContext context, ComparedState state) {
         this.context = context;
         this.state = state;
         this.digestedAt = context.now();
         this.nextInspection = digestedAt;
+        this.restartedAt = digestedAt - SETTLING_NANOS;
         this.snapshots = new SnapshotWarnings(context.group());
     }
 
@@ -75,6 +91,8 @@ final class CheckpointHistory {
      */
     void restart(long logMillis) {
         kept.clear();
+        pending = null;
+        restartedAt = context.now();
         trail = new ResultTrail(state.lastIndex());
         second = logMillis / 1_000;
     }
@@ -122,7 +140,7 @@ final class CheckpointHistory {
      */
     @Nullable
     Own takeIdle(boolean repeats) {
-        if (context.now() - digestedAt < Math.max(SECOND_NANOS, hurried ? 0 : pauseNanos())) {
+        if (pending != null || context.now() - digestedAt < Math.max(SECOND_NANOS, hurried ? 0 : pauseNanos())) {
             return null;
         }
         hurried = false;
@@ -132,9 +150,57 @@ final class CheckpointHistory {
         }
         // A peer that has restarted or lost a message learns only from a repetition what it must answer.
         boolean wanted = repeats && (suspicious || requested);
-        Checkpoint old = last.checkpoint;
-        Checkpoint fresh = new Checkpoint(old.index(), old.from(), old.results(), digest(), null, old.portable());
-        return fresh.equals(old) && !wanted ? null : keep(new Own(fresh, last.trail, new HashSet<>()));
+        if (digestLater(last)) {
+            return null;
+        }
+        Own fresh = withDigest(last, digest());
+        return fresh.checkpoint.equals(last.checkpoint) && !wanted ? null : keep(fresh);
+    }
+
+    private static Own withDigest(Own own, @Nullable Long digest) {
+        Checkpoint old = own.checkpoint;
+        return new Own(
+                new Checkpoint(old.index(), old.from(), old.results(), digest, null, old.portable()),
+                own.trail,
+                new HashSet<>());
+    }
+
+    /** Returns the checkpoint whose digest another thread has finished since the last call, or null. */
+    @Nullable
+    Own takeFinished() {
+        Pending ended = pending;
+        if (ended == null || !ended.digest.isDone()) {
+            return null;
+        }
+        pending = null;
+        onDigested(ended.began, ended.endedAt.get());
+        return keep(withDigest(ended.own, ended.digest.resultNow()));
+    }
+
+    /**
+     * Begins a digest on another thread, unless one is under way. Returns false if the state is small.
+     */
+    private boolean digestLater(Own own) {
+        if (pending != null) {
+            return true;
+        }
+        long began = context.now();
+        Inspectable handler = Inspectable.of(state.handler());
+        boolean urgent = suspicious || requested || (dueSecond != 0 && second - dueSecond <= NOTICE_SECONDS);
+        if (!handler.isHashedLater()) {
+            return false;
+        }
+        LongSupplier frozen = urgent || began - restartedAt >= SETTLING_NANOS ? attempt(handler::freezeDigest) : null;
+        if (frozen != null) {
+            Pending begun = new Pending(own, began, new CompletableFuture<>(), new AtomicLong());
+            pending = begun;
+            context.background().execute(() -> {
+                Long digest = attempt(frozen::getAsLong);
+                begun.endedAt.set(context.now());
+                begun.digest.complete(digest);
+            });
+        }
+        return true;
     }
 
     /** Lifts the restrictions on an expensive state for one digest, because a peer has seen a difference. */
@@ -181,15 +247,24 @@ final class CheckpointHistory {
     }
 
     private Own take(boolean digest) {
-        return keep(new Own(trail.checkpoint(digest ? digest() : null), trail, new HashSet<>()));
+        Own own = new Own(trail.checkpoint(null), trail, new HashSet<>());
+        return keep(digest && !digestLater(own) ? withDigest(own, digest()) : own);
     }
 
     private Own keep(Own own) {
         kept.put(own.checkpoint.index(), own);
-        if (kept.size() > KEPT) {
-            kept.pollFirstEntry();
-        }
+        evict(kept, Own::checkpoint);
         return own;
+    }
+
+    /** Drops the oldest of too many checkpoints. The latest with a digest stays, because a peer's may arrive late. */
+    static <T> void evict(TreeMap<Long, T> byIndex, Function<T, Checkpoint> checkpoint) {
+        if (byIndex.size() > KEPT) {
+            long oldest = byIndex.firstKey();
+            boolean stays = byIndex.entrySet().stream()
+                    .allMatch(each -> (checkpoint.apply(each.getValue()).state() != null) == (each.getKey() == oldest));
+            byIndex.remove(stays ? byIndex.higherKey(oldest) : Long.valueOf(oldest));
+        }
     }
 
     /** Inspects a changed state that is rarely or never hashed, because it is large or has no peer. */
@@ -220,25 +295,37 @@ final class CheckpointHistory {
     @Nullable
     Long digest() {
         long began = context.now();
-        try (StateFindings findings = StateFindings.ofInspection()) {
-            Long digest = state.handler().comparedDigest();
-            snapshots.onInspection(findings);
-            inspectedIndex = state.lastIndex();
-            nextInspection = began + SECOND_NANOS;
-            return digest;
+        Long digest = attempt(() -> {
+            try (StateFindings findings = StateFindings.ofInspection()) {
+                long hash = state.handler().comparedDigest();
+                snapshots.onInspection(findings);
+                inspectedIndex = state.lastIndex();
+                nextInspection = began + SECOND_NANOS;
+                return hash;
+            }
+        });
+        onDigested(began, context.now());
+        return digest;
+    }
+
+    private <T> @Nullable T attempt(Supplier<@Nullable T> digest) {
+        try {
+            return digest.get();
         } catch (Throwable e) {
             LOG.log(
                     Level.WARNING,
                     () -> "the digest of group " + context.group() + " failed; only results are compared",
                     e);
             return null;
-        } finally {
-            requested = false;
-            digestedAt = context.now();
-            // One slow run may be due to class loading or a pause of the process.
-            long took = digestedAt - began;
-            cost = took > SECOND_NANOS ? took : Math.min(lastCost, took);
-            lastCost = took;
         }
+    }
+
+    private void onDigested(long began, long ended) {
+        requested = false;
+        digestedAt = ended;
+        // One slow run may be due to class loading or a pause of the process.
+        long took = ended - began;
+        cost = took > SECOND_NANOS ? took : Math.min(lastCost, took);
+        lastCost = took;
     }
 }

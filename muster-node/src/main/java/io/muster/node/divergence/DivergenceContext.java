@@ -4,6 +4,7 @@ import io.muster.MusterConfig;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeMetrics;
 import io.muster.raft.Payload;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param nanoTime the monotonic clock
  * @param leader returns the key of the leader, or 0 if none is known
  * @param discarded null unless the group is an application's and its build is known
+ * @param background runs the digest of a large state
  */
 public record DivergenceContext(
         String group,
@@ -26,7 +28,8 @@ public record DivergenceContext(
         LongSupplier nanoTime,
         LongSupplier leader,
         BuildHistory builds,
-        @Nullable DiscardedValues discarded) {
+        @Nullable DiscardedValues discarded,
+        Executor background) {
     private static final int CHUNK_BYTES_MAX = 256 << 10;
     private static final long TRANSFER_BYTES_MAX = 1 << 30;
 

@@ -281,7 +281,8 @@ public final class DivergenceDetector {
         history.pace(groups, difference != null || isDisputed() || rollout.awaitsComparison());
         donor.tick(context.now());
         history.inspectIfDue();
-        if (lastTicked == state.lastIndex() && hasPeers()) {
+        publish(history.takeFinished());
+        if (repair == null && lastTicked == state.lastIndex() && hasPeers()) {
             // A repetition during a rollout would report differences that are about to end.
             publish(history.takeIdle(!rollout.isUnsettled() || isDisputed()));
         }

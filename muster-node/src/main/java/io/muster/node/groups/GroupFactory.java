@@ -1,6 +1,7 @@
 package io.muster.node.groups;
 
 import io.muster.GroupException;
+import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
@@ -66,7 +67,8 @@ public record GroupFactory(
         StatusView view,
         BuildsFile builds,
         KeptSnapshots kept,
-        ApplyGate.Recovery recovery) {
+        ApplyGate.Recovery recovery,
+        Host host) {
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -195,7 +197,8 @@ public record GroupFactory(
                     return made == null ? 0 : made.snapshot().status().leader();
                 },
                 history(id, handler, restored),
-                ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept));
+                ApplicationBuild.of(handler) == null ? null : new DiscardedValues(name, id, kept),
+                task -> host.system().start("muster-digest", task));
     }
 
     private BuildHistory history(int id, CommandHandler handler, Restored restored) {

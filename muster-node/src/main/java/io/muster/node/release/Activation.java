@@ -1,6 +1,5 @@
 package io.muster.node.release;
 
-import io.muster.RequestException;
 import io.muster.node.state.ReleaseView;
 import java.time.Duration;
 import java.util.Map;
@@ -45,7 +44,7 @@ final class Activation {
             answers.clear();
             for (long key : group.holders(view)) {
                 if (key != group.node().self()) {
-                    answers.put(key, ReleaseRequests.askRelease(group, ReleasedGroup.nameOf(view, key), TIMEOUT));
+                    answers.put(key, ReleaseRequests.askRelease(group, ReleasedGroup.nameOf(view, key), 0, TIMEOUT));
                 }
             }
         }
@@ -54,7 +53,7 @@ final class Activation {
             judge(view);
             askAt = group.now() + (obstacle == null ? 0 : PAUSE_NANOS);
         }
-        return possible;
+        return possible && knowsEnough();
     }
 
     private void judge(ReleaseView view) {
@@ -65,10 +64,12 @@ final class Activation {
         for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {
             String member = "member '" + ReleasedGroup.nameOf(view, each.getKey()) + "' ";
             CompletableFuture<byte[]> answer = each.getValue();
-            if (answer.isCompletedExceptionally() && !isDeclined(answer.exceptionNow())) {
+            if (answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer)) {
                 // A member that is alive but has not answered yet may run an earlier version.
                 possible &= !group.node().alive(each.getKey());
-                found = unused && group.state().startedEmpty() ? found : member + "cannot be reached";
+                found = unused && (group.state().startedEmpty() || !group.hasKey())
+                        ? found
+                        : member + "cannot be reached";
             } else if (answer.isCompletedExceptionally() || ReleaseRequests.release(answer.resultNow()) == 0) {
                 found = member + "runs without the key";
             } else if (!unused && ReleaseRequests.release(answer.resultNow()) != group.own()) {
@@ -79,9 +80,10 @@ final class Activation {
         obstacle = found;
     }
 
-    private static boolean isDeclined(Throwable failure) {
-        return failure instanceof RequestException known
-                && (known.reason() == RequestException.Reason.NOT_SERVED
-                        || known.reason() == RequestException.Reason.HANDLER_FAILED);
+    /** Without the key, only a leader that has applied its whole log knows that the group has never had a command. */
+    private boolean knowsEnough() {
+        return group.hasKey()
+                || (group.leads()
+                        && group.state().term() == group.local().status().term());
     }
 }

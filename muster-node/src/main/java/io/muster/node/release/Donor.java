@@ -1,148 +1,182 @@
 package io.muster.node.release;
 
+import io.muster.codec.Baseline;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
-import io.muster.release.ReleaseEntry;
+import io.muster.release.ChunkBuffer;
+import io.muster.release.Preparation;
 import io.muster.release.Switch;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the base of a switch into the log, from this replica's state or from a stored snapshot. It lets a better
- * donor go first, and takes over if that one makes no progress. Confined to the agent, except for {@link #offer}.
+ * Copies the baseline of a preparation and the base of a switch into the log. It lets a better donor go first, and
+ * takes over if that one makes no progress. Confined to the agent, except for {@link #offer}.
  */
 final class Donor {
-
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final long RESEND_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long WINDOW_BYTES_MAX = 8 << 20;
 
-    private record Source(long seal, CompletableFuture<List<Payload>> chunks) {}
+    /** What a replica without a baseline sends, so that the switch goes on with the whole state. */
+    private static final List<Payload> NO_BASELINE = List.of(Payload.wrap(new byte[1]));
+
+    private static final long HEAD_START_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private record Forced(long seal, List<Payload> chunks) {}
+
+    /** A baseline of this replica, and the id under which it is sent. */
+    private record Frozen(long id, CompletableFuture<Optional<Baseline>> baseline) {}
 
     private final ReleasedGroup group;
-    private final long process;
-    private final long window;
+    private final TailReplay replay;
+    private volatile @Nullable Forced forced;
+    private @Nullable ChunkSender sender;
+    private @Nullable Frozen frozen;
+    private long lastId;
 
-    private volatile @Nullable Source forced;
-    private @Nullable Source source;
-    private long copies;
-    private long attempt;
-    private long sent;
-    private long received;
-    private long movedAt;
-
-    Donor(ReleasedGroup group, long process) {
+    Donor(ReleasedGroup group, TailReplay replay, long process) {
         this.group = group;
-        this.process = process;
-        this.window = Math.min(WINDOW_BYTES_MAX, group.node().config().limits().inflightBytes() / 2);
+        this.replay = replay;
+        this.lastId = process;
     }
 
     /** Makes this node the donor of a base that an operator has forced. Thread-safe. */
     void offer(long seal, List<Payload> chunks) {
-        forced = new Source(seal, CompletableFuture.completedFuture(chunks));
+        forced = new Forced(seal, chunks);
     }
 
-    /** Frees the copy of the base. */
+    /** Frees the copies of the state. */
     void clear() {
-        source = null;
+        sender = null;
         forced = null;
+        replay.clear();
+        thaw();
+    }
+
+    private void thaw() {
+        if (frozen != null) {
+            var unused = frozen.baseline.thenAccept(baseline -> baseline.ifPresent(group.tasks()::close));
+            frozen = null;
+        }
     }
 
     /**
-     * Does what is due for a pending switch.
+     * Does what is due for a preparation.
      *
-     * @param stalledNanos the time since the switch last made progress
+     * @param stalledNanos the time since it last made progress
      */
+    void step(ReleaseView view, Preparation preparation, long stalledNanos, Runnable wake) {
+        Switch.Base copy = preparation.copy();
+        if (!continues(preparation.index(), copy)
+                && view.replica()
+                && group.state().standing().givesState()
+                && !waits(view, copy, preparation.patienceMillis(), stalledNanos)) {
+            thaw();
+            CompletableFuture<Optional<Baseline>> baseline = group.tasks().baseline();
+            begin(
+                    preparation.index(),
+                    baseline.thenCompose(found ->
+                            found.map(this::encode).orElseGet(() -> CompletableFuture.completedFuture(NO_BASELINE))),
+                    wake);
+            frozen = new Frozen(lastId, baseline);
+        }
+    }
+
+    /** Does what is due for a pending switch. */
     void step(ReleaseView view, Switch pending, long stalledNanos, Runnable wake) {
-        Switch.Base base = pending.base();
-        Source current = source;
-        boolean lost = attempt != 0 && base.attempt() >= attempt && base.donor() != process + copies;
-        if (base.isComplete() || (current != null && (current.seal != pending.seal() || lost))) {
-            source = null;
-        } else if (current == null) {
-            begin(choose(view, pending, stalledNanos), wake);
-        } else if (current.chunks.isCompletedExceptionally()) {
-            reportFailure(current);
-        } else if (current.chunks.isDone()) {
-            send(pending, current.chunks.resultNow());
+        if (!continues(pending.seal(), pending.base())) {
+            CompletableFuture<List<Payload>> base = choose(view, pending, stalledNanos, wake);
+            if (base != null) {
+                begin(pending.seal(), base, wake);
+            }
         }
     }
 
-    private void begin(@Nullable Source chosen, Runnable wake) {
-        if (chosen != null) {
-            source = chosen;
-            copies++;
-            attempt = 0;
-            movedAt = group.now();
-            var unused = chosen.chunks.whenComplete((chunks, failure) -> wake.run());
+    /** Goes on with this node's copy. Returns false if the log needs a copy, and this node is sending none. */
+    private boolean continues(long index, Switch.Base progress) {
+        if (progress.isComplete() || (sender != null && !sender.isWanted(index, progress))) {
+            sender = null;
         }
-    }
-
-    private void reportFailure(Source failed) {
-        if (group.now() - movedAt > 10 * RESEND_NANOS) {
+        Throwable failure = sender == null ? null : sender.failure();
+        if (failure != null) {
             LOG.log(
                     Level.WARNING,
                     "MUSTER-0612 this node cannot supply the state of group " + group.name() + " to the next release",
-                    failed.chunks.exceptionNow());
-            source = null;
+                    failure);
+            sender = null;
+        } else if (sender != null) {
+            sender.send(progress);
         }
+        return sender != null || progress.isComplete();
     }
 
-    private @Nullable Source choose(ReleaseView view, Switch pending, long stalledNanos) {
-        Source given = forced;
-        if (given != null && given.seal == pending.seal()) {
-            forced = null;
-            return given;
-        }
+    private void begin(long index, CompletableFuture<List<Payload>> chunks, Runnable wake) {
+        sender = new ChunkSender(group, index, ++lastId, chunks);
+        var unused = chunks.whenComplete((made, failure) -> wake.run());
+    }
+
+    private CompletableFuture<List<Payload>> encode(Baseline baseline) {
+        CompletableFuture<List<Payload>> chunks = new CompletableFuture<>();
+        group.host().system().start("muster-baseline", () -> {
+            try {
+                ChunkBuffer out = new ChunkBuffer(group.tasks().chunkBytes());
+                baseline.write(out);
+                chunks.complete(out.finish());
+            } catch (IOException | RuntimeException | OutOfMemoryError e) {
+                chunks.completeExceptionally(e);
+            }
+        });
+        return chunks;
+    }
+
+    private boolean waits(ReleaseView view, Switch.Base progress, long patienceMillis, long stalledNanos) {
         long leader = group.local().status().leader();
         long self = group.node().self();
         boolean preceded = group.peers(ReplicaStanding::givesState).stream()
                 .anyMatch(key -> !view.replica() || (self != leader && (key == leader || key < self)));
-        boolean waits = preceded || pending.base().attempt() > 0;
-        if (waits && stalledNanos < Duration.ofMillis(pending.patienceMillis()).toNanos() / 2) {
+        return (preceded || progress.attempt() > 0)
+                && stalledNanos < Duration.ofMillis(patienceMillis).toNanos() / 2;
+    }
+
+    private @Nullable CompletableFuture<List<Payload>> choose(
+            ReleaseView view, Switch pending, long stalledNanos, Runnable wake) {
+        Forced given = forced;
+        if (given != null && given.seal == pending.seal()) {
+            forced = null;
+            return CompletableFuture.completedFuture(given.chunks);
+        }
+        Preparation preparation = view.ledger().preparation();
+        Baseline copied =
+                preparation != null && frozen != null && preparation.copy().donor() == frozen.id
+                        ? frozen.baseline.resultNow().orElse(null)
+                        : null;
+        // The donor of the baseline has the least to send, so it goes first.
+        boolean first = copied != null && pending.base().attempt() == 0;
+        boolean yields = preparation != null && stalledNanos < HEAD_START_NANOS && view.replica();
+        if (!first && (yields || waits(view, pending.base(), pending.patienceMillis(), stalledNanos))) {
             return null;
         }
         if (view.replica()) {
-            return group.state().standing().givesState()
-                    ? new Source(pending.seal(), group.tasks().baseOfState(pending.seal()))
-                    : null;
+            return group.state().standing().givesState() ? group.tasks().baseOfState(pending.seal(), copied) : null;
         }
-        SnapshotMark mark = group.state().standing().givesSnapshot() ? group.newestSnapshot() : null;
-        return mark != null && view.ledger().acceptsBase(mark.last().index(), group.holders(view))
-                ? new Source(pending.seal(), group.tasks().baseOfSnapshot(mark))
-                : null;
+        return group.state().standing().givesSnapshot() ? ofStandby(view, pending, wake) : null;
     }
 
-    private void send(Switch pending, List<Payload> chunks) {
-        Switch.Base base = pending.base();
-        long now = group.now();
-        if (attempt == 0) {
-            attempt = base.attempt() + 1;
-            sent = 0;
-            received = 0;
-            movedAt = now;
+    private @Nullable CompletableFuture<List<Payload>> ofStandby(ReleaseView view, Switch pending, Runnable wake) {
+        SnapshotMark mark = group.newestSnapshot();
+        if (mark != null && view.ledger().acceptsBase(mark.last().index(), group.holders(view))) {
+            return group.tasks().baseOfSnapshot(mark);
         }
-        if (base.attempt() == attempt && base.received() > received) {
-            received = base.received();
-            sent = Math.max(sent, received);
-            movedAt = now;
-        } else if (now - movedAt > RESEND_NANOS) {
-            sent = received;
-            movedAt = now;
-        }
-        int size = group.tasks().chunkBytes();
-        long total = (chunks.size() - 1L) * size + chunks.getLast().size();
-        while (sent < total && sent - received < window) {
-            Payload chunk = chunks.get((int) (sent / size));
-            group.propose(new ReleaseEntry.Chunk(pending.seal(), attempt, process + copies, sent, total, chunk));
-            sent += chunk.size();
-        }
+        boolean replays = pending.target() == group.own() && group.replicas().isEmpty() && !group.isDisputed();
+        List<Payload> base = replays ? replay.step(view, pending, wake) : null;
+        return base == null ? null : CompletableFuture.completedFuture(base);
     }
 }

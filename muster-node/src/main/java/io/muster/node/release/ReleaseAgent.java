@@ -4,6 +4,7 @@ import io.muster.duty.ExponentialBackoff;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
+import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
@@ -31,6 +32,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private static final Duration BUSY = Duration.ofMillis(50);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final long RESEND_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long ABSENCE_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long PATIENCE_MILLIS_MIN = 4_000;
     private static final ExponentialBackoff BACKOFF =
             ExponentialBackoff.doubling(Duration.ofSeconds(2), Duration.ofSeconds(64));
@@ -38,12 +40,12 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private record Proposed(ReleaseEntry entry, long leader, long at) {}
 
     private final ReleasedGroup group;
-    private final boolean enabled;
     private final long process;
     private final @Nullable StopRecord stopRecord;
     private final BooleanSupplier ended;
     private final Activation activation;
     private final Donor donor;
+    private final ActiveOutline outline;
     private final SnapshotKeeper snapshots;
     private final ReleaseHealth health;
     private final ReleaseLog log;
@@ -53,35 +55,43 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     // The switch and the end of the previous one as of the last step, and when either last changed.
     private @Nullable Switch seen;
+    private @Nullable Preparation seenPreparation;
     private long seenResolved;
+    // The preparations that have ended without a switch since the last one.
+    private int abandoned;
+    private long replicaSeenAt;
+    private long steppedAt;
     private long changedAt;
 
     /**
      * Creates an agent that starts with {@link #start}, or when the log has a release entry.
      *
-     * @param enabled whether this node has the key
      * @param process identifies this start of the node
      * @param stopRecord what this node last applied as a replica of another release, if that is known
      * @param ended tells whether the node is stopping or has halted
      */
     ReleaseAgent(
             ReleasedGroup group,
-            boolean enabled,
+            OutlineFile outlines,
             long process,
             @Nullable StopRecord stopRecord,
             BooleanSupplier ended) {
         this.group = group;
-        this.enabled = enabled;
+
         this.process = process;
         this.stopRecord = stopRecord;
         this.ended = ended;
         this.activation = new Activation(group);
-        this.donor = new Donor(group, process);
+        this.outline = new ActiveOutline(group, outlines);
+        TailReplay replay = new TailReplay(group, outline);
+        this.donor = new Donor(group, replay, process);
         this.snapshots = new SnapshotKeeper(group);
-        this.health = new ReleaseHealth(group, enabled, activation::obstacle);
+        this.health = new ReleaseHealth(group, activation::obstacle, outline, replay);
         this.log = new ReleaseLog(group, health);
         this.repeater = group.host().system().repeater("muster-release-" + group.name());
         this.changedAt = group.now();
+        this.replicaSeenAt = changedAt - ABSENCE_NANOS;
+        this.steppedAt = changedAt;
     }
 
     ReleasedGroup group() {
@@ -151,21 +161,22 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private boolean step(ReleaseView view) {
         ReleaseLedger ledger = view.ledger();
         Switch pending = ledger.pending();
-        if (!Objects.equals(pending, seen) || ledger.resolved() != seenResolved) {
-            seen = pending;
-            seenResolved = ledger.resolved();
-            changedAt = group.now();
-            // The leader should move as soon as a switch ends.
-            group.onLoop(group.local().driver()::checkStanding);
-        }
+        observe(ledger);
+        observeReplicas();
         health.update(view, pending == null ? 0 : group.now() - changedAt);
         log.update(view);
         if (group.state().isReplaying() || view.members().member(group.node().self()) == null) {
             return true;
         }
+        outline.step(view, this::wake);
         boolean busy = !ledger.isEmpty() && announce(view);
         if (pending != null) {
             advance(view, pending);
+            return true;
+        }
+        Preparation preparation = ledger.preparation();
+        if (preparation != null) {
+            advance(view, preparation);
             return true;
         }
         donor.clear();
@@ -173,10 +184,12 @@ final class ReleaseAgent implements ReleasedState.Observer {
             busy |= snapshots.step(view, health.needsTrial(view), this::wake);
         }
         if (ledger.active() == 0) {
-            if (enabled && activation.survey(view)) {
-                seal(view, 0);
+            boolean asks = group.asksForReleases();
+            log.onAsks(asks, activation.obstacle());
+            if (asks && activation.survey(view)) {
+                seal(view);
             }
-            return busy || (enabled && activation.obstacle() == null);
+            return busy || (asks && activation.obstacle() == null);
         }
         if (!view.replica()) {
             standBy(view);
@@ -184,7 +197,42 @@ final class ReleaseAgent implements ReleasedState.Observer {
         return busy || !view.replica();
     }
 
-    private void propose(ReleaseEntry entry) {
+    /** Records when the switch or its preparation last made progress. */
+    private void observe(ReleaseLedger ledger) {
+        if (Objects.equals(ledger.pending(), seen)
+                && Objects.equals(ledger.preparation(), seenPreparation)
+                && ledger.resolved() == seenResolved) {
+            return;
+        }
+        boolean ends = seenPreparation != null && ledger.preparation() == null && ledger.pending() == null;
+        abandoned = ledger.resolved() != seenResolved ? 0 : abandoned + (ends ? 1 : 0);
+        if (seenPreparation != null && ledger.resolved() != seenResolved) {
+            snapshots.onCopied(seenPreparation.copy().total());
+        }
+        seen = ledger.pending();
+        seenPreparation = ledger.preparation();
+        seenResolved = ledger.resolved();
+        changedAt = group.now();
+        // The leader should move as soon as a switch ends.
+        group.onLoop(group.local().driver()::checkStanding);
+    }
+
+    private void observeReplicas() {
+        long now = group.now();
+        // After a pause of this process, every peer seems absent.
+        replicaSeenAt =
+                group.replicas().isEmpty() ? replicaSeenAt + Math.max(0, now - steppedAt - IDLE.toNanos()) : now;
+        steppedAt = now;
+    }
+
+    /**
+     * A brief absence must not begin a switch without its baseline, which would pause for the whole state.
+     */
+    private boolean areReplicasGone() {
+        return steppedAt - replicaSeenAt >= ABSENCE_NANOS;
+    }
+
+    private synchronized void propose(ReleaseEntry entry) {
         Proposed last = proposed.get(entry.getClass());
         long leader = group.local().status().leader();
         if (last == null
@@ -211,29 +259,70 @@ final class ReleaseAgent implements ReleasedState.Observer {
     }
 
     private void standBy(ReleaseView view) {
-        if (view.announced() && health.maySeal(view)) {
-            Trial trial = view.trial();
-            seal(view, trial == null ? 0 : trial.nanos());
+        if (!view.announced() || !health.maySeal(view)) {
+            return;
+        }
+        if (!health.prepares(view) || areReplicasGone()) {
+            seal(view);
+        } else if (!group.replicas().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
+            propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view)));
         }
     }
 
-    private void seal(ReleaseView view, long loadNanos) {
-        long aborts = view.ledger().aborts();
-        if (aborts == 0 || group.now() - changedAt >= BACKOFF.after(aborts).toNanos()) {
-            // A switch that ran out of time gets more of it.
-            long patience = (PATIENCE_MILLIS_MIN + 4 * loadNanos / 1_000_000) << Math.min(aborts, 4);
-            propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience));
+    private void seal(ReleaseView view) {
+        if (view.ledger().preparation() != null || hasBackedOff(view.ledger().aborts())) {
+            propose(new ReleaseEntry.Seal(view.ledger().resolved(), group.own(), patience(view)));
         }
+    }
+
+    private boolean hasBackedOff(long failures) {
+        return failures == 0
+                || group.now() - changedAt >= BACKOFF.after(failures).toNanos();
+    }
+
+    /** A switch that ran out of time gets more of it. */
+    private long patience(ReleaseView view) {
+        Trial trial = view.trial();
+        long millis = PATIENCE_MILLIS_MIN + (trial == null ? 0 : 4 * trial.nanos() / 1_000_000);
+        return millis << Math.min(view.ledger().aborts() + abandoned, 4);
+    }
+
+    private void advance(ReleaseView view, Preparation preparation) {
+        long stalled = group.now() - changedAt;
+        boolean own = !view.replica() && preparation.target() == group.own();
+        boolean loaded = own && view.prepared() == preparation.index();
+        if (group.desired(view) != preparation.target()
+                || (loaded && view.copyFails())
+                || stalled > Duration.ofMillis(preparation.patienceMillis()).toNanos() * (view.replica() ? 1 : 2)) {
+            endPreparation();
+        } else if (own && (loaded || areReplicasGone()) && view.announced() && health.maySeal(view)) {
+            seal(view);
+        } else {
+            donor.step(view, preparation, stalled, this::wake);
+        }
+    }
+
+    /** Proposes to end the preparation, and returns false if there is none. Thread-safe. */
+    boolean endPreparation() {
+        ReleaseLedger ledger = group.view().ledger();
+        Preparation preparation = ledger.preparation();
+        if (preparation != null) {
+            Switch pending = ledger.pending();
+            propose(new ReleaseEntry.Abort(
+                    pending == null ? preparation.index() : pending.seal(), "a node has stopped"));
+        }
+        return preparation != null;
     }
 
     private void advance(ReleaseView view, Switch pending) {
         ReleaseLedger ledger = view.ledger();
         long stalled = group.now() - changedAt;
         Trial base = view.base();
-        String problem = base == null ? null : base.problem(ledger.acceptsLossBy(group.own()));
+        String misread = pending.target() == group.own() ? outline.misread(view) : null;
+        String problem = misread != null || base == null ? misread : base.problem(ledger.acceptsLossBy(group.own()));
         if (problem != null) {
             abort(pending, problem);
-        } else if (base != null) {
+        } else if (base != null && outline.isSettled(view)) {
             propose(new ReleaseEntry.Open(pending.seal()));
         } else if (ledger.active() != 0 && group.desired(view) != pending.target()) {
             abort(pending, "most voters no longer run it");

@@ -3,24 +3,18 @@ package io.muster.node.release;
 import io.muster.CallInterruptedException;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
-import io.muster.apply.Envelope;
 import io.muster.node.call.LockedSection;
 import io.muster.node.state.ReleaseView;
-import io.muster.raft.Entry;
-import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
-import io.muster.raft.SnapshotMark;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
 import io.muster.release.Trial;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -96,14 +90,14 @@ public final class ReleaseCommands {
         if (pending.target() != group.own()) {
             throw refused("call a node that runs the next release, " + ReleaseLedger.name(pending.target()));
         }
-        SnapshotMark from = group.newestSnapshot();
-        List<Entry> entries =
-                read(from == null ? 1 : from.last().index() + 1, group.state().applied());
-        SortedMap<String, Long> writes = count(
-                entries.stream().filter(each -> each.index() < pending.seal()).toList());
+        LogTail tail = new LogTail(group, view, pending);
+        try {
+            await("the log was not read", () -> {}, () -> tail.read(() -> {}));
+        } catch (IllegalStateException e) {
+            throw refused(String.valueOf(e.getMessage()));
+        }
         if (!dryRun) {
-            List<Payload> base =
-                    result("the writes were not replayed", group.tasks().baseOfReplay(pending.seal(), from, entries));
+            List<Payload> base = result("the writes were not replayed", tail.replay(true));
             agent.donor().offer(pending.seal(), base);
             await(
                     "the switch had not ended",
@@ -113,44 +107,7 @@ public final class ReleaseCommands {
                 throw refused("the switch was aborted, " + group.view().ledger().abortReason());
             }
         }
-        return writes;
-    }
-
-    private List<Entry> read(long first, long last) {
-        List<Entry> entries = new ArrayList<>();
-        long bytes = 0;
-        while (first + entries.size() <= last) {
-            long next = first + entries.size();
-            List<Entry> found = result("the log was not read", group.read(next, last));
-            bytes += Entry.bytes(found);
-            if (found.isEmpty() || bytes > Runtime.getRuntime().maxMemory() / 4) {
-                throw refused(
-                        found.isEmpty()
-                                ? "the log was compacted meanwhile. Try again"
-                                : "the writes to replay exceed a quarter of the heap. Give this node more");
-            }
-            entries.addAll(found);
-        }
-        return entries;
-    }
-
-    private SortedMap<String, Long> count(List<Entry> entries) {
-        SortedMap<String, Long> writes = new TreeMap<>();
-        for (Entry entry : entries) {
-            if (entry.kind() == EntryKind.COMMAND) {
-                Envelope.commands(entry.payload().toArray())
-                        .forEach(each -> writes.merge(describe(each), 1L, Long::sum));
-            }
-        }
-        return writes;
-    }
-
-    private String describe(byte[] command) {
-        try {
-            return group.state().handler().describe(command);
-        } catch (RuntimeException e) {
-            return "a malformed command";
-        }
+        return tail.writes();
     }
 
     private <T> T result(String what, CompletableFuture<T> future) {

@@ -2,7 +2,9 @@ package io.muster.node.release;
 
 import io.muster.Administration.ReleaseStatus;
 import io.muster.node.divergence.DivergenceDetector;
+import io.muster.node.remote.ReplicaReads;
 import io.muster.node.state.ReleaseView;
+import io.muster.release.Preparation;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
 import io.muster.release.Trial;
@@ -23,13 +25,11 @@ final class ReleaseHealth {
     private static final String WAITS = "MUSTER-0612 ";
     private static final String NOT_IN_FORCE = "MUSTER-0613 ";
 
-    /** A switch saves, copies and loads the state. That takes about this many times as long as loading it once. */
-    private static final int PAUSE_FACTOR = 2;
-
     private static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final ReleasedGroup group;
-    private final boolean enabled;
+    private final ActiveOutline outline;
+    private final TailReplay replay;
     private final Supplier<@Nullable String> obstacle;
 
     // Whether this process has once met the conditions of a rollout. A later switch then leaves it ready.
@@ -38,9 +38,10 @@ final class ReleaseHealth {
     private volatile boolean early;
     private volatile boolean stalled;
 
-    ReleaseHealth(ReleasedGroup group, boolean enabled, Supplier<@Nullable String> obstacle) {
+    ReleaseHealth(ReleasedGroup group, Supplier<@Nullable String> obstacle, ActiveOutline outline, TailReplay replay) {
         this.group = group;
-        this.enabled = enabled;
+        this.outline = outline;
+        this.replay = replay;
         this.obstacle = obstacle;
     }
 
@@ -60,14 +61,45 @@ final class ReleaseHealth {
     @Nullable
     String problem(ReleaseView view) {
         Trial trial = view.trial();
-        return trial == null || !needsTrial(view)
-                ? null
-                : trial.problem(view.ledger().acceptsLossBy(group.own()));
+        if (!needsTrial(view)) {
+            return null;
+        }
+        String problem = outline.misread(view);
+        if (problem == null && trial != null) {
+            problem = trial.problem(view.ledger().acceptsLossBy(group.own()));
+        }
+        // Without a replica, no call is made while both builds run.
+        return problem != null || trial == null || admitted || group.replicas().isEmpty()
+                ? problem
+                : outline.conflict(view, trial.pause().bytes() < ReplicaReads.COPY_BYTES_MAX / 2);
+    }
+
+    /** Returns whether the switch to this node's release begins with a copy of the baseline. */
+    boolean prepares(ReleaseView view) {
+        Trial trial = view.trial();
+        return trial != null
+                && trial.pause().baselineBytes() > group.tasks().chunkBytes()
+                && !view.copyFails()
+                && outline.isKnown(view);
+    }
+
+    /** Returns whether all is known on which {@link #pause} depends. */
+    boolean predicts(ReleaseView view) {
+        return needsTrial(view) && outline.isSettled(view) && !group.replicas().isEmpty();
+    }
+
+    /** Returns how long the switch to this node's release is expected to pause writes. */
+    Duration pause(ReleaseView view) {
+        Trial trial = view.trial();
+        return Duration.ofNanos(
+                trial == null
+                        ? 0
+                        : prepares(view) ? trial.pause().nanos() : trial.pause().wholeNanos());
     }
 
     /** Returns whether this standby should begin a switch to its release. */
     boolean maySeal(ReleaseView view) {
-        if (group.desired(view) != group.own() || problem(view) != null) {
+        if (group.desired(view) != group.own() || !outline.isSettled(view) || problem(view) != null) {
             return false;
         }
         // Without a replica, no caller is served anyway, and loading the base is the trial.
@@ -76,9 +108,8 @@ final class ReleaseHealth {
     }
 
     private @Nullable String awaitsApproval(ReleaseView view) {
-        Trial trial = view.trial();
         Duration timeout = group.node().config().calls().writeTimeout();
-        Duration pause = Duration.ofNanos(trial == null ? 0 : PAUSE_FACTOR * trial.nanos());
+        Duration pause = pause(view);
         return pause.compareTo(timeout) <= 0 || view.ledger().isApproved(group.own())
                 ? null
                 : WAITS + "the switch to release " + ReleaseLedger.name(group.own()) + " may pause writes for "
@@ -93,7 +124,10 @@ final class ReleaseHealth {
             if (obstacle.get() != null) {
                 early = true;
             }
-            return !enabled || early || !quorum ? null : STANDBY + "the first release is opening" + lastAbort(view);
+            if (!group.asksForReleases()) {
+                return idleMigration(group);
+            }
+            return early || !quorum ? null : STANDBY + "the first release is opening" + lastAbort(view);
         }
         if (view.replica() && (early || !quorum)) {
             return null;
@@ -102,6 +136,15 @@ final class ReleaseHealth {
             return whyNotAdmitted(view);
         }
         return view.replica() || !group.replicas().isEmpty() ? null : noReplica(view);
+    }
+
+    /** Returns the error for a build with a migration in a group without releases, or null if it has no migration. */
+    static @Nullable String idleMigration(ReleasedGroup group) {
+        String migration = group.state().release().code().migration();
+        return migration == null
+                ? null
+                : "MUSTER-1604 " + migration + ": is a @Migrate that would never run, because this cluster has no"
+                        + " releases. Deploy muster.release=auto first, without the migration";
     }
 
     private @Nullable String whyNotAdmitted(ReleaseView view) {
@@ -115,7 +158,7 @@ final class ReleaseHealth {
         if (group.replicas().isEmpty()) {
             return noReplica(view);
         }
-        if (view.trial() == null || !view.announced()) {
+        if (view.trial() == null || !view.announced() || !outline.isSettled(view)) {
             return STANDBY + "this node runs another release, and has not finished its trial with the group's state";
         }
         long desired = group.desired(view);
@@ -141,7 +184,7 @@ final class ReleaseHealth {
         Switch pending = ledger.pending();
         boolean served = view.replica() || !group.replicas().isEmpty();
         if (pending != null) {
-            if (!stalled || pending.base().isComplete()) {
+            if (!stalled || pending.base().isComplete() || replay.isUnderWay()) {
                 return null;
             }
             return group.isDisputed() ? disputed() : served ? null : withoutBase(ledger, pending);
@@ -160,11 +203,13 @@ final class ReleaseHealth {
         return WAITS + "the rollout waits, because replicas have differed. " + DivergenceDetector.remedy(group.name());
     }
 
-    private static String withoutBase(ReleaseLedger ledger, Switch pending) {
+    private String withoutBase(ReleaseLedger ledger, Switch pending) {
+        String reason = replay.obstacle();
         return WAITS + "the switch to release " + ReleaseLedger.name(pending.target())
                 + " waits for a node of release " + ReleaseLedger.name(ledger.active())
                 + ", because no snapshot here or on a reachable member covers its writes up to index "
-                + pending.lastCommand() + ". Start the previous build on one node, as 'kubectl rollout undo' does."
+                + pending.lastCommand() + (reason == null ? "" : ", and " + reason)
+                + ". Start the previous build on one node, as 'kubectl rollout undo' does."
                 + " 'muster release force' replays these writes with the new code instead";
     }
 
@@ -178,7 +223,7 @@ final class ReleaseHealth {
         ReleaseView view = group.view();
         if (view.ledger().active() == 0) {
             String found = obstacle.get();
-            if (found != null) {
+            if (found != null && group.hasKey()) {
                 return NOT_IN_FORCE + "muster.release is not in force yet, because " + found
                         + ". Until all members run this build with the key, do not change a write";
             }
@@ -213,13 +258,14 @@ final class ReleaseHealth {
                             ? "the group is switching to another release"
                             : "the leader is on standby, and has not found a node of the active release to lead");
         }
-        if (!enabled && ledger.isEmpty()) {
+        boolean asks = group.asksForReleases();
+        if (!asks && ledger.isEmpty()) {
             return null;
         }
         if (group.state().isReplaying()) {
             return STANDBY + "the leader is replaying its log, and does not know the active release yet";
         }
-        return ledger.active() == 0 && enabled && group.state().lastCommand() == 0 && obstacle.get() == null
+        return ledger.active() == 0 && asks && group.state().lastCommand() == 0 && obstacle.get() == null
                 ? STANDBY + "the first release is opening" + lastAbort(view)
                 : null;
     }
@@ -229,7 +275,7 @@ final class ReleaseHealth {
     ReleaseStatus status() {
         ReleaseView view = group.view();
         ReleaseLedger ledger = view.ledger();
-        if (!enabled && ledger.isEmpty()) {
+        if (!group.hasKey() && ledger.isEmpty()) {
             return null;
         }
         Switch pending = ledger.pending();
@@ -243,7 +289,7 @@ final class ReleaseHealth {
                 ledger.active() == 0 ? null : ReleaseLedger.name(ledger.active()),
                 ledger.opened(),
                 next == ledger.active() ? null : ReleaseLedger.name(next),
-                pending == null ? null : progress(pending),
+                progress(ledger),
                 warning(),
                 nodes);
     }
@@ -259,8 +305,16 @@ final class ReleaseHealth {
                 logged == null || logged.problem().isEmpty() ? null : logged.problem());
     }
 
-    private static String progress(Switch pending) {
-        Switch.Base base = pending.base();
+    private static @Nullable String progress(ReleaseLedger ledger) {
+        Switch pending = ledger.pending();
+        Preparation preparation = ledger.preparation();
+        if (pending != null) {
+            return progress(pending.base());
+        }
+        return preparation == null ? null : progress(preparation.copy()) + " while writes continue";
+    }
+
+    private static String progress(Switch.Base base) {
         if (base.attempt() == 0) {
             return "waiting for the state";
         }

@@ -2,8 +2,10 @@ package io.muster.node.release;
 
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
+import io.muster.release.Preparation;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
+import io.muster.release.Trial;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
@@ -19,6 +21,9 @@ final class ReleaseLog {
     private long seal;
     private long sealedAt;
     private long resolved;
+    private long preparation;
+    private long tried = -1;
+    private boolean asked;
     private @Nullable String warning;
 
     ReleaseLog(ReleasedGroup group, ReleaseHealth health) {
@@ -36,6 +41,7 @@ final class ReleaseLog {
             logOutcome(view);
             seal = 0;
         }
+        logPreparation(view);
         Switch pending = ledger.pending();
         if (pending != null && pending.seal() != seal) {
             seal = pending.seal();
@@ -50,6 +56,37 @@ final class ReleaseLog {
             LOG.log(Level.WARNING, current + " (group " + group.name() + ")");
         }
         warning = current;
+    }
+
+    /** Tells once that a group which might have been new has begun without releases. */
+    void onAsks(boolean asks, @Nullable String obstacle) {
+        if (asked && !asks && obstacle != null) {
+            LOG.log(
+                    Level.INFO,
+                    "group " + group.name() + " has no releases, because " + obstacle
+                            + ". Set muster.release=auto, so that a deployment may change or delete a write");
+        }
+        asked = asks;
+    }
+
+    private void logPreparation(ReleaseView view) {
+        Trial trial = view.trial();
+        if (trial != null && trial.index() != tried && trial.failure() == null && health.predicts(view)) {
+            tried = trial.index();
+            LOG.log(
+                    Level.INFO,
+                    "release " + ReleaseLedger.name(group.own()) + " has loaded the state of group " + group.name()
+                            + " in " + trial.nanos() / 1_000_000 + " ms, and predicts a pause of "
+                            + health.pause(view).toMillis() + " ms");
+        }
+        Preparation open = view.ledger().preparation();
+        if (open != null && open.index() != preparation) {
+            preparation = open.index();
+            LOG.log(
+                    Level.INFO,
+                    "group " + group.name() + " copies its large maps for release " + ReleaseLedger.name(open.target())
+                            + " while writes continue");
+        }
     }
 
     private void logOutcome(ReleaseView view) {

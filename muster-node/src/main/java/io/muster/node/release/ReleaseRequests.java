@@ -1,17 +1,21 @@
 package io.muster.node.release;
 
+import io.muster.RequestException;
+import io.muster.Requests;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.node.remote.ReplicaReads;
 import io.muster.node.resync.Resync;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and answers the requests between nodes that releases need. They share the topic of {@link ReplicaReads}.
  *
  * <pre>
- * 1 release                        the release of the node, or 0 if it lacks the key
+ * 1 release, int wanted            the release of the node, or 0 if it asks for none; then the outline of the
+ *                                  wanted release, if the node has it. Earlier versions send and answer neither
  * 2 snapshot, int least index      how earlier versions ask for {@link Resync#answer}
  * </pre>
  */
@@ -20,8 +24,9 @@ final class ReleaseRequests {
 
     private ReleaseRequests() {}
 
-    static CompletableFuture<byte[]> askRelease(ReleasedGroup group, String node, Duration timeout) {
-        byte[] request = ReplicaReads.request(group.id(), RELEASE, out -> {});
+    /** Asks a node for its release, and for the outline of the release {@code wanted} unless that is 0. */
+    static CompletableFuture<byte[]> askRelease(ReleasedGroup group, String node, long wanted, Duration timeout) {
+        byte[] request = ReplicaReads.request(group.id(), RELEASE, out -> out.integer(wanted));
         return group.host().system().withCallbacks(() -> group.requests()
                 .send(node, ReplicaReads.TOPIC, request, timeout));
     }
@@ -30,13 +35,32 @@ final class ReleaseRequests {
         return new Unpacker(answer).integer();
     }
 
+    static byte @Nullable [] outline(byte[] answer) {
+        Unpacker in = new Unpacker(answer);
+        in.skip();
+        return in.isAtEnd() ? null : in.binary();
+    }
+
+    /** Returns whether a request has reached a node that does not serve it. */
+    static boolean isDeclined(CompletableFuture<byte[]> answer) {
+        return answer.isCompletedExceptionally()
+                && answer.exceptionNow() instanceof RequestException known
+                && (known.reason() == RequestException.Reason.NOT_SERVED
+                        || known.reason() == RequestException.Reason.HANDLER_FAILED);
+    }
+
     /** Answers a request whose operation and group have been read. */
-    static CompletableFuture<byte[]> answer(ReleasedGroup group, boolean enabled, int operation, Unpacker in) {
+    static CompletableFuture<byte[]> answer(ReleasedGroup group, OutlineFile outlines, int operation, Unpacker in) {
         if (operation != RELEASE) {
             return Resync.answer(group, in.integer());
         }
         Packer out = new Packer();
-        out.integer(enabled ? group.own() : 0);
+        out.integer(group.asksForReleases() ? group.own() : 0);
+        long wanted = in.isAtEnd() ? 0 : in.integer();
+        byte[] outline = wanted == 0 ? null : outlines.get(group.id(), wanted);
+        if (outline != null && outline.length < Requests.BODY_BYTES_MAX - 1024) {
+            out.binary(outline);
+        }
         return CompletableFuture.completedFuture(out.toByteArray());
     }
 }

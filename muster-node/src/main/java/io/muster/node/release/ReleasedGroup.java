@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.Preset;
 import io.muster.apply.Envelope;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
@@ -11,16 +12,37 @@ import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import io.muster.release.ReleaseEntry;
+import io.muster.release.ReleaseKey;
 import io.muster.wire.NodeKey;
 import java.util.List;
 
 /** One group that can switch between releases. Thread-safe. */
 final class ReleasedGroup extends GroupAccess {
     private final ReleaseTasks tasks;
+    private final ReleaseKey.Mode mode;
 
-    ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks) {
+    /** {@code mode} is {@code OFF} for a node without the key whose cluster cannot be new. */
+    ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, ReleaseKey.Mode mode) {
         super(local, access);
         this.tasks = tasks;
+        this.mode = mode;
+    }
+
+    /** Returns whether the configuration asks for releases. */
+    boolean hasKey() {
+        return mode == ReleaseKey.Mode.ON;
+    }
+
+    /** Returns whether this node asks for releases. Without the key it does so only before the first write. */
+    boolean asksForReleases() {
+        return hasKey()
+                || (mode == ReleaseKey.Mode.IF_NEW
+                        && (state().lastCommand() == 0 || !view().ledger().isEmpty()));
+    }
+
+    /** Returns whether this node is for development, and so must start without a person. */
+    boolean isForDevelopment() {
+        return node().config().preset() == Preset.DEVELOPMENT;
     }
 
     ReleaseTasks tasks() {

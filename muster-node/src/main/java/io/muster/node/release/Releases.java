@@ -1,6 +1,7 @@
 package io.muster.node.release;
 
 import io.muster.Administration.ReleaseStatus;
+import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.codec.Unpacker;
 import io.muster.node.env.NodeLogger;
@@ -16,6 +17,7 @@ import io.muster.spi.CommandHandler;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,16 +36,18 @@ public final class Releases {
     private final NodeStorage storage;
     private final NodeAccess access;
     private final LongSupplier directoryId;
-    private final boolean enabled;
+    private final OutlineFile outlines;
+    private final ReleaseKey key;
     private final boolean durable;
 
     /** Prepares the agents. Must be called before the node's threads start. */
-    public Releases(Map<String, LocalGroup> groups, NodeAccess access, NodeStorage storage) {
+    public Releases(Map<String, LocalGroup> groups, NodeAccess access, NodeStorage storage, OutlineFile outlines) {
         NodePorts node = access.ports();
         this.storage = storage;
         this.access = access;
         this.directoryId = () -> node.peerAdmission().peerRegistry().directoryId(node.self());
-        this.enabled = ReleaseKey.of(node.config()).enabled();
+        this.outlines = outlines;
+        this.key = ReleaseKey.of(node.config());
         this.durable = node.config().storage().dataDirectory() != null;
         // A node without storage has no incarnation, but has a new directory id at each start.
         long process = storage.metadata().metadata().incarnation()
@@ -53,12 +57,31 @@ public final class Releases {
                 int id = local.driver().id();
                 ReleaseTasks tasks = new ReleaseTasks(
                         id, state, access.loop().applier(id), storage.snapshots(), chunkBytes(node.config()));
-                agents.put(name, connect(new ReleasedGroup(local, access, tasks), process));
+                agents.put(name, connect(new ReleasedGroup(local, access, tasks, modeOf(name, state)), process));
             }
         });
+        outlines.save();
         if (!node.config().client()) {
             advise(groups, node.config());
         }
+    }
+
+    private ReleaseKey.Mode modeOf(String group, ReleasedState state) {
+        if (key.mode() == ReleaseKey.Mode.OFF || (key.mode() == ReleaseKey.Mode.IF_NEW && !outlines.mayBeNew())) {
+            return ReleaseKey.Mode.OFF;
+        }
+        String unreadable = key.text().isEmpty() ? state.release().code().unreadable() : null;
+        if (unreadable == null) {
+            return key.mode();
+        }
+        String problem =
+                "MUSTER-0613 muster.release cannot name the code of group " + group + ", because the class file of "
+                        + unreadable + " cannot be read. Set the key to the version of your build";
+        if (key.mode() == ReleaseKey.Mode.ON) {
+            throw new DeploymentRejectedException(List.of(problem));
+        }
+        LOG.log(Level.WARNING, problem + ", or never change a write");
+        return ReleaseKey.Mode.OFF;
     }
 
     /** Returns where a group's reads go while this node is on standby, or null if the group has no releases. */
@@ -72,7 +95,7 @@ public final class Releases {
         return agents.values().stream()
                 .filter(agent -> agent.group().id() == id)
                 .findFirst()
-                .map(agent -> ReleaseRequests.answer(agent.group(), enabled, operation, in))
+                .map(agent -> ReleaseRequests.answer(agent.group(), outlines, operation, in))
                 .orElseThrow(() -> new IllegalArgumentException("this node has no such group with releases"));
     }
 
@@ -83,20 +106,28 @@ public final class Releases {
     }
 
     private ReleaseAgent connect(ReleasedGroup group, long process) {
+        String migration =
+                group.asksForReleases() || outlines.active(group.id()) != 0 ? null : ReleaseHealth.idleMigration(group);
+        if (migration != null) {
+            throw new DeploymentRejectedException(List.of(migration));
+        }
+        byte[] outline = outlines.get(group.id(), OutlineFile.LAST_BUILD);
+        if (outline != null) {
+            outlines.put(group.id(), group.own(), outline);
+        }
         StopRecord record = StopRecord.recover(storage.files(), group, directoryId.getAsLong());
         ReleaseAgent agent = new ReleaseAgent(
-                group, enabled, process, record, () -> access.health().isStopping() || access.hasEnded());
+                group, outlines, process, record, () -> access.health().isStopping() || access.hasEnded());
         group.state().observe(agent, group.node().self(), process);
 
-        if (enabled) {
-            // Reads the class files here, so that the event loop never does.
-            group.own();
-        }
+        // Reads the application's files here, so that the event loop never does.
+        group.own();
         return agent;
     }
 
     private void advise(Map<String, LocalGroup> groups, MusterConfig config) {
-        if (!enabled && !agents.isEmpty()) {
+        boolean enabled = key.mode() == ReleaseKey.Mode.ON;
+        if (key.mode() == ReleaseKey.Mode.IF_NEW && !outlines.mayBeNew() && !agents.isEmpty()) {
             LOG.log(Level.INFO, "set muster.release=auto, so that a deployment may change or delete a write");
         }
         groups.forEach((name, local) -> {
@@ -114,11 +145,21 @@ public final class Releases {
         });
     }
 
-    /** Starts the agents of a node with the key. The others start when their log has a release entry. */
+    /** Starts the agents that ask for releases. The others start when their log has a release entry. */
     public void start() {
-        if (enabled) {
-            agents.values().forEach(ReleaseAgent::start);
-        }
+        agents.values().stream()
+                .filter(agent -> agent.group().asksForReleases())
+                .forEach(ReleaseAgent::start);
+    }
+
+    /**
+     * Proposes to end each preparation that prevents this node's last snapshot. Returns false if none does.
+     */
+    public boolean endPreparations() {
+        return agents.values().stream()
+                        .filter(agent -> agent.group().view().replica() && agent.endPreparation())
+                        .count()
+                > 0;
     }
 
     /** Ends the agents of a node that is stopping. */
@@ -129,7 +170,7 @@ public final class Releases {
     /** Saves the replicas of a node whose threads have ended, unless the monotonic time {@code deadline} passes. */
     public void saveAtStop(long deadline) {
         for (ReleaseAgent agent : agents.values()) {
-            if (durable && (enabled || agent.group().state().hasActiveRelease())) {
+            if (durable && (agent.group().hasKey() || agent.group().state().hasActiveRelease())) {
                 StopSnapshot.take(agent.group(), storage.files(), directoryId.getAsLong(), deadline);
             }
         }

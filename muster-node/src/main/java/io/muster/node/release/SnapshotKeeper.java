@@ -23,6 +23,11 @@ final class SnapshotKeeper {
     /** Lets the callers that waited for a switch finish before a snapshot holds up the applier. */
     private static final long AFTER_SWITCH_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** After loading a large state, the collector and the compiler need the processors for a while. */
+    private static final long NANOS_PER_COPIED_BYTE = 75;
+
+    private static final long SETTLING_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
     private static final ExponentialBackoff RETRY =
             ExponentialBackoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final long TRIAL_RETRY_NANOS = Duration.ofSeconds(10).toNanos();
@@ -37,12 +42,18 @@ final class SnapshotKeeper {
     private int attempts;
     private long compacted;
     private long triedAt;
+    private long settlingNanos;
 
     SnapshotKeeper(ReleasedGroup group) {
         this.group = group;
         this.resync = new Resync(group);
         this.nextAt = group.now();
         this.triedAt = group.now();
+    }
+
+    /** Records the size of the baseline of a switch that has ended. */
+    void onCopied(long bytes) {
+        settlingNanos = Math.min(SETTLING_NANOS_MAX, bytes * NANOS_PER_COPIED_BYTE);
     }
 
     /** Asks for a snapshot that covers an index. Thread-safe. */
@@ -61,7 +72,8 @@ final class SnapshotKeeper {
             want(resolved);
             attempts = 0;
             // A standby that is in no hurry lets the replicas finish their snapshots, which replace the older ones.
-            nextAt = group.now() + (view.replica() || needsTrial ? 1 : 5) * AFTER_SWITCH_NANOS;
+            nextAt = group.now() + (view.replica() || needsTrial ? 1 : 5) * AFTER_SWITCH_NANOS + settlingNanos;
+            settlingNanos = 0;
         }
         if (group.state().takeDeferredSnapshot()) {
             want(group.snapshotIndex() + 1);

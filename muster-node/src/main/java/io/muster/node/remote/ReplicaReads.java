@@ -60,7 +60,7 @@ public final class ReplicaReads {
     static final int INVALID_TOKEN = 4;
 
     /** The largest state that a standby copies for one read. */
-    static final int COPY_BYTES_MAX = 4 << 20;
+    public static final int COPY_BYTES_MAX = 4 << 20;
 
     private static final int PART_BYTES = Requests.BODY_BYTES_MAX - 1024;
     private static final long KEPT_BYTES_MAX = 2L * Packer.BYTES_MAX;

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,6 +178,23 @@ public final class ApplyGate {
         }
         promises.put(write.index(), write.term());
         return true;
+    }
+
+    /**
+     * Makes the writes up to an index visible, which a standby has replayed. Returns false, and changes nothing, if
+     * one of them may still be voided.
+     *
+     * @param voided accepts the indexes that the replay has skipped, or that its snapshot covers
+     */
+    public synchronized boolean claim(long last, LongPredicate voided) {
+        if (noted.index() != 0 && noted.index() <= last) {
+            withdrawNote();
+        }
+        boolean free = Stream.of(promises, announced)
+                .flatMap(writes -> writes.headMap(last, true).keySet().stream())
+                .allMatch(voided::test);
+        onVisible(free ? last : 0);
+        return free;
     }
 
     public synchronized boolean isPromised(EntryId write) {

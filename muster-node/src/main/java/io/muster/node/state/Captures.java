@@ -151,7 +151,10 @@ final class Captures {
     private boolean await(Open open, boolean otherStarted, long now) {
         int group = open.task.group;
         // Read before the marks: a snapshot that has ended is in the store, or has failed.
-        boolean busy = otherStarted || open.task.state.isDirty() || scheduler.progress(group).underway;
+        boolean busy = otherStarted
+                || open.task.state.isDirty()
+                || ReleasedState.isPreparing(open.task.state)
+                || scheduler.progress(group).underway;
         List<SnapshotMark> marks = store.marks(group);
         long newest = marks.isEmpty() ? 0 : marks.getFirst().last().index();
         long applied = open.task.state.applied();

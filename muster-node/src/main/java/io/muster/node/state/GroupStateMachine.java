@@ -292,7 +292,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         appliedBulk = state.hasAppliedBulk();
     }
 
-    /** Returns the encoded membership as of the last applied entry. Call only on the thread that applies entries. */
+    /** Returns the encoded membership as of the last applied entry. Applier only. */
     @Override
     public Payload members() {
         return members;

@@ -1,7 +1,9 @@
 package io.muster.node.state;
 
+import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.VoidDecision;
+import io.muster.codec.Baseline;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Entry;
@@ -18,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -80,12 +83,31 @@ public record ReleaseTasks(
         }));
     }
 
-    /** Encodes the state of this replica as the base of the switch that began at {@code seal}. */
-    public CompletableFuture<List<Payload>> baseOfState(long seal) {
+    /** Freezes the baseline of this replica. The caller must {@link #close} it. */
+    public CompletableFuture<Optional<Baseline>> baseline() {
+        return submit(progress -> Optional.ofNullable(
+                state.isComparable() ? state.release().code().baseline() : null));
+    }
+
+    /** Ends the recording of changes to a baseline. */
+    public void close(Baseline baseline) {
+        applier.offer(new ApplyTask.Run(group, state, progress -> baseline.close()));
+    }
+
+    /**
+     * Encodes the state of this replica as the base of the switch that began at {@code seal}.
+     *
+     * @param copied the baseline that the log holds, or null
+     */
+    public CompletableFuture<List<Payload>> baseOfState(long seal, @Nullable Baseline copied) {
         return submit(progress -> {
             requirePending(seal);
             ChunkBuffer out = new ChunkBuffer(chunkBytes);
-            state.save(progress.with(out));
+            if (copied == null) {
+                state.save(progress.with(out));
+            } else {
+                copied.saveChanges(() -> state.save(progress.with(out)));
+            }
             return out.finish();
         });
     }
@@ -106,12 +128,20 @@ public record ReleaseTasks(
      *
      * @param from the snapshot to begin with, or null if the entries begin at index 1
      * @param entries the entries to apply; those after the seal only tell which writes are voided
+     * @param changed whether the code of the writes may have changed. It then expects the migrated state. Otherwise
+     *     the replay must give what a replica would have answered
      */
-    public CompletableFuture<List<Payload>> baseOfReplay(long seal, @Nullable SnapshotMark from, List<Entry> entries) {
+    public CompletableFuture<List<Payload>> baseOfReplay(
+            long seal, @Nullable SnapshotMark from, List<Entry> entries, boolean changed) {
         return submit(exclusively(progress -> {
             ReleaseLedger ledger = requirePending(seal);
-            if (!state.tracker().isHandlerFree()) {
+            if (!state.tracker().takeHandler()) {
                 throw new IllegalStateException("the switch has got its base meanwhile");
+            }
+            boolean crossesSwitch = from == null || from.last().index() < ledger.opened();
+            if (!changed && crossesSwitch && state.release().code().migration() != null) {
+                // The log has the state before the migrations of the active release, and this build may have more.
+                throw new IllegalStateException("no snapshot holds the outcome of the last migration");
             }
             Map<Long, VoidDecision> decisions = new TreeMap<>();
             entries.stream()
@@ -119,7 +149,7 @@ public record ReleaseTasks(
                     .filter(Objects::nonNull)
                     .forEach(each -> decisions.put(each.content().first(), each));
             ReplicatedState replay = state.state().sibling().decidedBy(decisions::get);
-            replay.releases().standInForAll();
+            replay.releases().standIn(new ReleaseTracker.StandIn(ledger.active(), ledger.opened(), changed));
             if (from != null) {
                 try (SnapshotReader reader = open(from)) {
                     replay.load(progress.with(reader));
@@ -140,6 +170,14 @@ public record ReleaseTasks(
             }
             ChunkBuffer out = new ChunkBuffer(chunkBytes);
             replay.save(progress.with(out));
+            long covered =
+                    Math.max(ledger.opened(), from == null ? 0 : from.last().index());
+            ApplyGate gate = state.gate();
+            if (!changed
+                    && gate != null
+                    && !gate.claim(seal, index -> index <= covered || decisions.containsKey(index))) {
+                throw new IllegalStateException("a replica may have given up one of the writes");
+            }
             return out.finish();
         }));
     }
@@ -164,6 +202,6 @@ public record ReleaseTasks(
      */
     public <T extends @Nullable Object> T readCopy(
             byte[] copy, long index, long millis, long nanos, Supplier<T> query) {
-        return new StateCopies(state, () -> state.tracker().isHandlerFree()).read(copy, index, millis, nanos, query);
+        return new StateCopies(state, () -> state.tracker().takeHandler()).read(copy, index, millis, nanos, query);
     }
 }

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param confirmed whether it has also seen the end of every switch that began before that announcement
  * @param base the outcome of loading the base of the pending switch, or null
  * @param trial the outcome of this standby's last trial, or null
+ * @param prepared the index of the last preparation whose baseline this standby has read
+ * @param copyFails whether a baseline has not worked with this node's code
  */
 public record ReleaseView(
         ReleaseLedger ledger,
@@ -22,8 +24,10 @@ public record ReleaseView(
         boolean announced,
         boolean confirmed,
         @Nullable Trial base,
-        @Nullable Trial trial) {
+        @Nullable Trial trial,
+        long prepared,
+        boolean copyFails) {
 
     static final ReleaseView INITIAL =
-            new ReleaseView(ReleaseLedger.EMPTY, Membership.NONE, true, false, false, null, null);
+            new ReleaseView(ReleaseLedger.EMPTY, Membership.NONE, true, false, false, null, null, 0, false);
 }

@@ -234,7 +234,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
                 && old.announced() == announced
                 && old.confirmed() == confirmed
                 && old.base() == tracker.loadedBase()
-                && old.trial() == tracker.trial();
+                && old.trial() == tracker.trial()
+                && old.prepared() == tracker.prepared()
+                && old.copyFails() == tracker.copyFails();
         if (!same) {
             view = new ReleaseView(
                     tracker.ledger(),
@@ -243,7 +245,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
                     announced,
                     confirmed,
                     tracker.loadedBase(),
-                    tracker.trial());
+                    tracker.trial(),
+                    tracker.prepared(),
+                    tracker.copyFails());
             encodedMembers = members();
         }
         super.publish();
@@ -279,9 +283,14 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return Objects.requireNonNullElseGet(atSeal, super::mark);
     }
 
+    /** Returns whether a state prepares a switch, so that its snapshots must wait. Applier only. */
+    static boolean isPreparing(GroupStateMachine state) {
+        return state.state().releases().ledger().preparation() != null;
+    }
+
     /** Returns whether a snapshot that is due must be left out, because of a switch or because this is a standby. */
     boolean defersSnapshot() {
-        boolean defers = !isComparable();
+        boolean defers = !isComparable() || isPreparing(this);
         if (defers) {
             snapshotDeferred.set(true);
         }
@@ -295,7 +304,14 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     /** Returns the header for a snapshot of a stopped replica, or null if it must not take one. */
     public @Nullable SnapshotMark markAtStop() {
-        return view.replica() && view.base() == null && !isDiverged() && !isDirty() && applied() > 0 ? mark() : null;
+        return view.replica()
+                        && view.base() == null
+                        && !isPreparing(this)
+                        && !isDiverged()
+                        && !isDirty()
+                        && applied() > 0
+                ? mark()
+                : null;
     }
 
     public @Nullable String unready(boolean quorum) {

@@ -15,6 +15,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
 import io.muster.spi.StateWriter;
@@ -79,8 +80,11 @@ public final class SnapshotScheduler {
         private long entries;
         private long bytes;
         private long since;
+        private long startedAt;
         private boolean forced;
         private boolean reserved;
+
+        private final IdleSnapshot idle = new IdleSnapshot();
         /**
          * The number of bytes that all groups together had written to the log when this group took its last snapshot.
          */
@@ -97,9 +101,11 @@ public final class SnapshotScheduler {
          */
         private void begin(long now, long written) {
             entries = 0;
+            idle.onSaved();
             bytes = 0;
             forced = false;
             since = now;
+            startedAt = now;
             progress.endedAt = now;
             logged = written;
         }
@@ -110,7 +116,10 @@ public final class SnapshotScheduler {
          * replaced before any peer had time to download it.
          */
         private boolean isBusy(long now) {
-            return state.isDirty() || progress.underway || now - progress.endedAt < progress.endedAt - since;
+            return state.isDirty()
+                    || ReleasedState.isPreparing(state)
+                    || progress.underway
+                    || now - progress.endedAt < progress.endedAt - startedAt;
         }
     }
 
@@ -185,6 +194,7 @@ public final class SnapshotScheduler {
     void applied(ApplyTask.Entries task, long now) {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
+        due.idle.onApplied(now);
         due.bytes += Entry.bytes(task.entries);
         if (!due.reserved && !due.isBusy(now) && large(due) && freeSlots() > 0) {
             takeTimed(task.group, due, now, false);
@@ -221,6 +231,10 @@ public final class SnapshotScheduler {
         Due due = of(group, state, now);
         due.begin(now, logged.getAsLong());
         due.progress.tail = mark;
+        try (SnapshotReader stored = store.read(group, mark.last()).orElse(null)) {
+            due.progress.size =
+                    stored == null ? due.progress.size : stored.content().bytes();
+        }
     }
 
     /**
@@ -274,6 +288,9 @@ public final class SnapshotScheduler {
                 } else {
                     waits = true;
                 }
+            } else if (due.idle.isWanted(due.state, due.progress.size, due.bytes)) {
+                waits = true;
+                freeSlots -= freeSlots > 0 && saveIdle(each.getKey(), due, now) ? 1 : 0;
             } else if (due.entries == 0 && overdue && tail != null) {
                 due.progress.tail = null;
                 loop.offer(new LoopEvent.SnapshotTaken(each.getKey(), tail, 0));
@@ -281,6 +298,15 @@ public final class SnapshotScheduler {
         }
         sizes = held;
         return waits;
+    }
+
+    private boolean saveIdle(int group, Due due, long now) {
+        SnapshotTask task = due.idle.begin(group, due.state, due.progress, store, now);
+        due.startedAt = task == null ? due.startedAt : now;
+        if (task != null && !send(task, due)) {
+            due.progress.end();
+        }
+        return task != null;
     }
 
     private boolean isWanted(Due due, boolean overdue) {

@@ -60,7 +60,8 @@ class IdleComparisonTest {
                     () -> now,
                     () -> 0,
                     BuildHistory.none(),
-                    null));
+                    null,
+                    Runnable::run));
         }
 
         @Override

@@ -41,7 +41,8 @@ class QuarantineTest {
                 clock::get,
                 () -> 0,
                 BuildHistory.none(),
-                null));
+                null,
+                Runnable::run));
         return detectorAt(1);
     }
 

@@ -1,7 +1,9 @@
 package io.muster.testing.host;
 
 import io.muster.apply.ApplyLimits;
+import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
+import io.muster.codec.Losses;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;
@@ -43,14 +45,18 @@ public record SnapshotTrial(@Nullable String problem, boolean unprotected) {
     private static SnapshotTrial adopt(
             String group, CommandHandler handler, LocalRelease release, List<Payload> snapshot) throws IOException {
         ReplicatedState state = new ReplicatedState(group, handler, ApplyLimits.DEFAULT, release);
-        state.releases().standInForAll();
+        state.releases().standIn(ReleaseTracker.StandIn.ANY);
         load(state, snapshot);
         Trial trial = Objects.requireNonNull(state.releases().trial());
         boolean unprotected = state.releases().ledger().active() == 0;
         if (!trial.losses().isEmpty()) {
+            boolean ofBean = trial.losses().stream().anyMatch(loss -> Losses.beanOf(loss) != null);
             return new SnapshotTrial(
-                    Trial.LOSS + String.join(", ", trial.losses())
-                            + ". Keep it in the code, or name it in @Formerly or @Dropped",
+                    Trial.LOSS
+                            + String.join(", ", trial.losses())
+                            + (ofBean
+                                    ? ". Keep the bean, or give its name to the new class in @Replicated"
+                                    : ". Keep it in the code, or name it in @Formerly or @Dropped"),
                     unprotected);
         }
         if (unprotected) {

@@ -35,6 +35,9 @@ final class CombinedRun implements AutoCloseable {
     final FaultPlan plan;
     final Operator operator;
 
+    /** The number of baselines that the replicas have frozen. */
+    long baselines;
+
     private final long seed;
     // The nodes that have answered a linearizable read since the cluster last appeared healthy.
     private final Set<String> readers = new HashSet<>();

@@ -17,6 +17,12 @@ class CombinedRunTest {
     private static final long LONG_RUN = 3_000;
 
     private static final List<String> SITUATIONS = List.of(
+            "faults after PREPARE",
+            "faults after COPY",
+            "faults after CHANGES",
+            "faults after REPLAY",
+            "loaded changes",
+            "replays by another build",
             "faults after SEAL",
             "faults after STOP",
             "faults after FETCH",

@@ -185,7 +185,7 @@ final class FaultPlan {
             case ROLLOUT -> run.rollout.begin(otherBuild(), orderly || !dice.oneIn(6));
             case ROLLBACK -> rollOutAndBack();
             case CANARY -> canary();
-            case REPLACE_ALL -> run.rollout.replaceAll(otherBuild());
+            case REPLACE_ALL -> replaceAll();
             case RESTART_WITH_ANY_BUILD -> run.rollout.restart(node, otherBuild());
             case ERROR -> error();
             case ENDLESS ->
@@ -218,6 +218,17 @@ final class FaultPlan {
 
     private long outage() {
         return dice.between(20, dice.oneIn(3) ? 3_000 : 800);
+    }
+
+    private void replaceAll() {
+        Build build = otherBuild();
+        if (!orderly && dice.oneIn(2)) {
+            // The next build finds writes that no snapshot covers.
+            run.rollout.reset(build);
+            cluster.running().forEach(this::kill);
+        } else {
+            run.rollout.replaceAll(build);
+        }
     }
 
     private void rollOutAndBack() {

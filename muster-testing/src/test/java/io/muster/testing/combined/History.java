@@ -33,7 +33,7 @@ final class History {
 
     /** Returns the state after a write. */
     Position next(Position before, long write, Build build) {
-        long hash = (before.hash() + write) * 0x9E3779B97F4A7C15L + build.number();
+        long hash = (before.hash() + write) * 0x9E3779B97F4A7C15L + build.writes();
         hash ^= hash >>> 29;
         computed.putIfAbsent(hash, new Link(write, hash, before.hash()));
         return new Position(before.length() + 1, hash, before.drift());

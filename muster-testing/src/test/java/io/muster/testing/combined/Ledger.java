@@ -1,12 +1,15 @@
 package io.muster.testing.combined;
 
 import io.muster.ApplyContext;
+import io.muster.codec.Baseline;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.LargeCapture;
+import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
+import io.muster.release.CodeOutline;
 import io.muster.release.PortableQuery;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -22,7 +25,10 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The application in one process. A command is the number of a write, and the state is a {@link Position}. It offers
@@ -54,6 +60,9 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     private boolean copiedInDispute;
     private boolean adopting;
     private boolean blocked;
+    // The baseline that is being saved against or loaded onto, and the one that this process holds; 0 for none.
+    private long against;
+    private long copied;
 
     Ledger(CombinedRun run, String node, Build build) {
         this.run = run;
@@ -207,12 +216,76 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     }
 
     private byte[] encode() {
-        return ByteBuffer.allocate(HEADER_BYTES + run.setup.padding)
+        return ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + (against == 0 ? run.setup.padding : 0))
                 .putLong(MAGIC)
                 .put(position.encode())
                 .put((byte) Setup.indexOf(node))
                 .put((byte) (copiedInDispute || run.drifts.isDisputed(this) ? 1 : 0))
+                .putLong(against)
                 .array();
+    }
+
+    /** The padding stands for the large maps. */
+    @Override
+    public Baseline baseline() {
+        long id = ++run.baselines;
+        return run.setup.padding == 0
+                ? null
+                : new Baseline() {
+                    @Override
+                    public void write(OutputStream out) throws IOException {
+                        out.write(ByteBuffer.allocate(Long.BYTES + run.setup.padding)
+                                .putLong(id)
+                                .array());
+                    }
+
+                    @Override
+                    public void saveChanges(Baseline.Action save) throws IOException {
+                        against = id;
+                        try {
+                            save.run();
+                        } finally {
+                            against = 0;
+                        }
+                        if (!adopting && !run.cluster.wasStandby(node)) {
+                            run.moments.reach(Moment.CHANGES, node);
+                        }
+                    }
+
+                    @Override
+                    public void close() {}
+                };
+    }
+
+    @Override
+    public Baseline.Copy loadBaseline(InputStream from) throws IOException {
+        DataInputStream in = new DataInputStream(from);
+        copied = in.readLong();
+        in.readFully(new byte[run.setup.padding]);
+        run.coverage.observe(Mechanism.PREPARATION);
+        run.moments.reach(Moment.COPY, node);
+        return load -> {
+            against = copied;
+            try {
+                load.run();
+            } finally {
+                against = 0;
+            }
+        };
+    }
+
+    private void readPadding(DataInputStream in) throws IOException {
+        long needed = in.readLong();
+        copied = 0;
+        if (needed == 0) {
+            in.readFully(new byte[run.setup.padding]);
+        } else if (needed == against) {
+            run.coverage.count("loaded changes");
+            run.moments.reach(Moment.CHANGES, node);
+        } else if (build != Build.BROKEN) {
+            run.timeline.fail(
+                    "changes are loaded without their baseline", node + " holds " + against + ", not " + needed);
+        }
     }
 
     @Override
@@ -222,7 +295,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         position = Position.decode(in.readNBytes(Position.BYTES));
         int origin = in.readByte();
         copiedInDispute = in.readBoolean() && run.drifts.isRemembered(position.drift());
-        in.readFully(new byte[run.setup.padding]);
+        readPadding(in);
         if (run.setup.isClient(node)) {
             return;
         }
@@ -247,7 +320,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         } finally {
             adopting = false;
         }
-        if (build == Build.BROKEN) {
+        if (build == Build.BROKEN && context != null) {
             position = Position.START;
             throw new IllegalStateException("the migration fails");
         }
@@ -292,7 +365,17 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
 
     @Override
     public ApplicationBuild applicationBuild() {
-        return new ApplicationBuild(build::number, CommandSchema.of(COMMANDS));
+        return new ApplicationBuild(build::number, CommandSchema.of(COMMANDS), this::outline);
+    }
+
+    private CodeOutline outline() {
+        StoredTypes none = StoredTypes.of(new TreeMap<>());
+        return new CodeOutline(
+                none,
+                none,
+                none,
+                new TreeMap<>(Map.of("", new CodeOutline.Operation(true, "", 0, build.writes(), List.of(), List.of()))),
+                new TreeSet<>());
     }
 
     @Override

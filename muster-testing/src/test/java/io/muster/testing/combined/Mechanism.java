@@ -3,6 +3,7 @@ package io.muster.testing.combined;
 /** What the run must combine. {@link Coverage} counts how often each pair was active at the same time. */
 enum Mechanism {
     SWITCH,
+    PREPARATION,
     ROLLBACK,
     ERROR_ON_SOME,
     ERROR_ON_ALL,

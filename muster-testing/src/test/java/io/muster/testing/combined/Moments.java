@@ -7,6 +7,14 @@ import java.util.function.Consumer;
 /** Reports the steps of a recovery at which the fault plan aims. */
 final class Moments {
     enum Moment {
+        /** A switch has begun to copy its baseline. */
+        PREPARE,
+        /** A standby has loaded the baseline. */
+        COPY,
+        /** The donor has saved the changes to its baseline, or a standby has loaded them. */
+        CHANGES,
+        /** A standby has replayed the writes of the active release. */
+        REPLAY,
         /** A switch has paused the writes. */
         SEAL,
         /** A replica has failed at a write, or hangs in it. */

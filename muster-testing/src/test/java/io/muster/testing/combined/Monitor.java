@@ -45,6 +45,12 @@ final class Monitor {
         if (line.contains("pauses its writes")) {
             run.coverage.observe(Mechanism.SWITCH);
             run.moments.reach(Moment.SEAL, who);
+        } else if (line.contains("copies its large maps")) {
+            run.coverage.observe(Mechanism.PREPARATION);
+            run.moments.reach(Moment.PREPARE, who);
+        } else if (line.contains("writes with the new code, which")) {
+            run.coverage.count("replays by another build");
+            run.moments.reach(Moment.REPLAY, who);
         } else if (line.contains("fetched a snap")) {
             run.moments.reach(Moment.FETCH, who);
         } else if (line.contains("MUSTER-0658")) {

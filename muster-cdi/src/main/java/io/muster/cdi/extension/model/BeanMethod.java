@@ -87,8 +87,10 @@ public sealed interface BeanMethod {
      *
      * @param handle of type {@code (Object, Object[]) -> Object}
      * @param isAsync whether the method returns a stage
+     * @param method the method, or null if the invoker only refuses
      */
-    record Invoker(MethodHandle handle, boolean isAsync) {
+    record Invoker(
+            MethodHandle handle, boolean isAsync, @Nullable Method method) {
         private static final MethodType FORM = MethodType.methodType(Object.class, Object.class, Object[].class);
 
         public static Invoker of(Method method) throws IllegalAccessException {
@@ -98,14 +100,14 @@ public sealed interface BeanMethod {
                     .asFixedArity()
                     .asSpreader(Object[].class, method.getParameterCount())
                     .asType(FORM);
-            return new Invoker(handle, CompletionStage.class.isAssignableFrom(method.getReturnType()));
+            return new Invoker(handle, CompletionStage.class.isAssignableFrom(method.getReturnType()), method);
         }
 
         /** Returns an invoker that throws an {@link IllegalStateException} with a message. */
         public static Invoker refusing(String message) {
             MethodHandle thrower = MethodHandles.throwException(Object.class, IllegalStateException.class)
                     .bindTo(new IllegalStateException(message));
-            return new Invoker(MethodHandles.dropArguments(thrower, 0, FORM.parameterList()), false);
+            return new Invoker(MethodHandles.dropArguments(thrower, 0, FORM.parameterList()), false, null);
         }
 
         public @Nullable Object invoke(Object target, @Nullable Object[] arguments) throws Throwable {

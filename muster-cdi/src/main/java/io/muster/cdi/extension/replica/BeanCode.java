@@ -1,12 +1,18 @@
 package io.muster.cdi.extension.replica;
 
+import io.muster.bytecode.ApplicationContent;
 import io.muster.bytecode.CodeFingerprint;
+import io.muster.bytecode.MethodFingerprints;
+import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.StoredTypes;
+import io.muster.codec.TypeCodec;
+import io.muster.release.CodeOutline;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.security.CodeSource;
@@ -15,26 +21,29 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.LongSupplier;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes the class files that the replicated beans of one group can reach, through references, through beans that
- * implement a type, and through the producers of a type. Thread-safe.
+ * The code of the replicated beans of one group: what they reach through references, through beans that implement a
+ * type and through the producers of a type, and the application around them. Thread-safe.
  */
-public final class BeanCode implements LongSupplier {
+public final class BeanCode {
 
-    private static final Logger LOG = System.getLogger("io.muster.cdi");
-
-    private final String group;
+    private final List<ReplicatedBean<?>> beans;
     private final List<Class<?>> roots;
     private final List<Class<?>> implementations = new ArrayList<>();
     private final Map<Class<?>, List<Class<?>>> producers = new HashMap<>();
-    private @Nullable Long fingerprint;
+    private CodeFingerprint.@Nullable Reached reached;
 
     /** Records the beans of a container. Class files are read when the hash is first needed. */
-    public BeanCode(String group, List<ReplicatedBean<?>> beans, BeanContainer container) {
-        this.group = group;
+    public BeanCode(List<ReplicatedBean<?>> beans, BeanContainer container) {
+        this.beans = beans;
         this.roots = beans.stream().<Class<?>>map(ReplicatedBean::javaClass).toList();
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
             Class<?> owner = bean.getBeanClass();
@@ -68,19 +77,75 @@ public final class BeanCode implements LongSupplier {
         return source == null ? null : String.valueOf(source.getLocation());
     }
 
-    @Override
-    public synchronized long getAsLong() {
-        if (fingerprint == null) {
-            fingerprint = CodeFingerprint.of(
-                    roots,
-                    implementations,
-                    producers,
-                    () -> LOG.log(
-                            Level.WARNING,
-                            "MUSTER-0613 the beans of group " + group + " reach too many classes to hash them all, so"
-                                    + " a changed library may go unnoticed. Set muster.release to the version of your"
-                                    + " build"));
+    long fingerprint() {
+        return reached().fingerprint();
+    }
+
+    private synchronized CodeFingerprint.Reached reached() {
+        if (reached == null) {
+            reached = CodeFingerprint.of(roots, implementations, producers);
         }
-        return fingerprint;
+        return reached;
+    }
+
+    ApplicationContent content() {
+        return ApplicationContent.of(roots);
+    }
+
+    CodeOutline outline() {
+        MethodFingerprints fingerprints = MethodFingerprints.of(roots, implementations, producers, reached());
+        SortedMap<String, List<TypeCodec<?>>> state = new TreeMap<>();
+        SortedMap<String, List<TypeCodec<?>>> writes = new TreeMap<>();
+        SortedMap<String, List<TypeCodec<?>>> reads = new TreeMap<>();
+        SortedMap<String, CodeOutline.Operation> operations = new TreeMap<>();
+        SortedSet<String> dropped = new TreeSet<>();
+        for (ReplicatedBean<?> bean : beans) {
+            String prefix = bean.name() + ".";
+            state.putAll(bean.state().places(prefix));
+            bean.state().dropped().forEach(name -> dropped.add(prefix + name));
+            for (BeanMethod method : bean.methods()) {
+                Method code = method.invoker().method();
+                if (code != null && method instanceof BeanMethod.WriteMethod write) {
+                    List<String> formerly =
+                            write.formerly().stream().map(id -> prefix + id).toList();
+                    operations.put(
+                            prefix + write.id(),
+                            operation(write, code, fingerprints.reach(bean.javaClass(), code), formerly));
+                    Stream.concat(formerly.stream(), Stream.of(prefix + write.id()))
+                            .forEach(name -> addCall(writes, name, write.arguments(), write.result()));
+                } else if (code != null && method instanceof BeanMethod.ReadMethod read) {
+                    operations.put(prefix + read.id(), operation(read, code, 0, List.of()));
+                    addCall(reads, prefix + read.id(), read.arguments(), read.result());
+                }
+            }
+        }
+        return new CodeOutline(
+                StoredTypes.of(state), StoredTypes.of(writes), StoredTypes.of(reads), operations, dropped);
+    }
+
+    private static CodeOutline.Operation operation(BeanMethod method, Method code, long reach, List<String> formerly) {
+        String signature = Stream.concat(Stream.of(code.getParameterTypes()), Stream.of(code.getReturnType()))
+                .map(Class::getSimpleName)
+                .collect(Collectors.joining(","));
+        return new CodeOutline.Operation(
+                method instanceof BeanMethod.WriteMethod,
+                signature,
+                MethodFingerprints.uses(code),
+                reach,
+                formerly,
+                method.failures().ownNames());
+    }
+
+    private static void addCall(
+            Map<String, List<TypeCodec<?>>> places,
+            String name,
+            @Nullable ArgumentsCodec arguments,
+            @Nullable TypeCodec<?> result) {
+        if (arguments != null) {
+            places.put(name, arguments.codecs());
+        }
+        if (result != null) {
+            places.put("the result of " + name, List.of(result));
+        }
     }
 }

@@ -6,11 +6,14 @@ import io.muster.MusterException;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
+import io.muster.cdi.extension.model.Migration;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.Baseline;
 import io.muster.codec.Excerpt;
 import io.muster.codec.Frozen;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
+import io.muster.codec.MapBaseline;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.ObjectState;
 import io.muster.codec.Packer;
@@ -19,6 +22,7 @@ import io.muster.codec.ZonedTimes;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
+import io.muster.release.CodeOutline;
 import io.muster.release.HookBuffers;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
@@ -34,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +70,9 @@ public final class BeanStateMachine
     private final Code code;
     private final ApplicationBuild build;
 
+    /** What the active release offers while this node is on standby, or null. */
+    private volatile @Nullable CodeOutline active;
+
     // The command that was last checked for unknown parts, and its decoded form, which saves decoding it again.
     private byte @Nullable [] checked;
     private CommandTable.@Nullable Call checkedCall;
@@ -75,10 +83,10 @@ public final class BeanStateMachine
             List<ReplicatedBean<?>> beans,
             ReplicaInstances plain,
             EventQueue events,
-            LongSupplier fingerprint) {
+            BeanCode classes) {
         this.state = new GroupState(node, table, beans, plain);
-        this.code = new Code(fingerprint, new RemoteReads(node, beans, plain));
-        this.build = new ApplicationBuild(fingerprint, table.schema());
+        this.code = new Code(classes, new RemoteReads(node, beans, plain));
+        this.build = new ApplicationBuild(classes::fingerprint, table.schema(), classes::outline);
         this.events = events;
         this.hooked = beans.stream().filter(bean -> bean.batchHook() != null).toList();
         this.node = node;
@@ -192,6 +200,20 @@ public final class BeanStateMachine
         return copy;
     }
 
+    /**
+     * Returns the id under which to log a write. A standby may have to use a former one. Thread-safe.
+     */
+    public String idOf(ReplicatedBean<?> bean, WriteMethod method) {
+        CodeOutline offered = active;
+        if (offered == null || method.formerly().isEmpty()) {
+            return method.id();
+        }
+        return Stream.concat(Stream.of(method.id()), method.formerly().stream())
+                .filter(id -> offered.offers(bean.name() + "." + id))
+                .findFirst()
+                .orElse(method.id());
+    }
+
     /** Log time of the last applied entry. */
     public Instant lastTime() {
         return state.lastTime();
@@ -224,6 +246,16 @@ public final class BeanStateMachine
     @Override
     public OptionalLong boundedDigest() {
         return OptionalLong.of(state.digest(ObjectState::boundedDigest));
+    }
+
+    @Override
+    public boolean isHashedLater() {
+        return beans.stream().anyMatch(bean -> bean.state().isHashedLater(plain.of(bean)));
+    }
+
+    @Override
+    public LongSupplier freezeDigest() {
+        return state.freezeDigest();
     }
 
     @Override
@@ -311,17 +343,51 @@ public final class BeanStateMachine
 
     /** The beans' part in a switch between releases. */
     private final class Code implements ApplicationCode {
-        private final LongSupplier fingerprint;
+        private final BeanCode classes;
         private final RemoteReads reads;
 
-        Code(LongSupplier fingerprint, RemoteReads reads) {
-            this.fingerprint = fingerprint;
+        Code(BeanCode classes, RemoteReads reads) {
+            this.classes = classes;
             this.reads = reads;
         }
 
         @Override
         public long fingerprint() {
-            return fingerprint.getAsLong();
+            return classes.fingerprint();
+        }
+
+        @Override
+        public long content() {
+            return classes.content().hash();
+        }
+
+        @Override
+        public @Nullable String unreadable() {
+            return classes.content().unreadable();
+        }
+
+        @Override
+        public @Nullable String migration() {
+            return beans.stream()
+                    .flatMap(bean -> bean.migrations().stream())
+                    .map(Migration::where)
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        @Override
+        public void onActive(@Nullable CodeOutline outline) {
+            active = outline;
+        }
+
+        @Override
+        public @Nullable Baseline baseline() {
+            return MapBaseline.of(state.plainStates());
+        }
+
+        @Override
+        public Baseline.Copy loadBaseline(InputStream in) {
+            return MapBaseline.load(in, state.plainStates());
         }
 
         @Override
@@ -345,7 +411,7 @@ public final class BeanStateMachine
         }
 
         @Override
-        public List<String> adopt(Load load, ApplyContext context) throws IOException {
+        public List<String> adopt(Load load, @Nullable ApplyContext context) throws IOException {
             return state.adopt(load, context);
         }
 

@@ -91,15 +91,15 @@ public final class CommandTable {
         return out;
     }
 
-    /** Encodes a call as a command. */
-    public static byte[] encode(ReplicatedBean<?> bean, WriteMethod method, @Nullable Object[] arguments) {
+    /** Encodes a call as a command with one of the ids of its method. */
+    public static byte[] encode(ReplicatedBean<?> bean, WriteMethod method, String id, @Nullable Object[] arguments) {
         @Nullable Object[] given = arguments;
         if (method.takesContext()) {
             given = new @Nullable Object[arguments.length - 1];
             System.arraycopy(arguments, 0, given, 0, given.length);
         }
         byte[] packed = method.arguments().encode(given);
-        Packer out = header(bean, method.id(), packed.length);
+        Packer out = header(bean, id, packed.length);
         out.binary(packed);
         return out.toByteArray();
     }

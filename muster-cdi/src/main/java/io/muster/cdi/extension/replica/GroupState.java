@@ -19,7 +19,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of all replicated beans of one group, with its snapshot and its digest. It is changed under the group's
@@ -162,12 +164,27 @@ final class GroupState {
         }
     }
 
-    /** Loads the state of another release, and migrates it. Returns the stored values that have no place. */
-    List<String> adopt(ApplicationCode.Load load, ApplyContext context) throws IOException {
+    /** Returns the fields of each bean that has no {@code @Restore} method, which could change a copy of them. */
+    SortedMap<String, LiveState> plainStates() {
+        SortedMap<String, LiveState> plainOnes = new TreeMap<>();
+        beans.stream()
+                .filter(bean -> bean.own() == null)
+                .forEach(bean -> plainOnes.put(
+                        bean.name(),
+                        Objects.requireNonNull(states.get(bean.name())).fields()));
+        return plainOnes;
+    }
+
+    /**
+     * Loads the state of another release, and migrates it if there is a context. Returns the lost values.
+     */
+    List<String> adopt(ApplicationCode.Load load, @Nullable ApplyContext context) throws IOException {
         adopting = true;
         try (Losses losses = Losses.tolerate()) {
             load.run();
-            migrations.run(context);
+            if (context != null) {
+                migrations.run(context);
+            }
             return losses.names();
         } finally {
             adopting = false;
@@ -177,9 +194,21 @@ final class GroupState {
     long digest(ToLongBiFunction<ObjectState, Object> ofBean) {
         long sum = 0;
         for (ReplicatedBean<?> bean : beans) {
-            sum = sum * 0x9e3779b97f4a7c15L + digest(bean, ofBean);
+            sum = then(sum, digest(bean, ofBean));
         }
         return sum;
+    }
+
+    private static long then(long sum, long ofBean) {
+        return sum * 0x9e3779b97f4a7c15L + ofBean;
+    }
+
+    /** Returns what computes the digest on another thread. */
+    LongSupplier freezeDigest() {
+        List<LongSupplier> frozen = beans.stream()
+                .map(bean -> bean.state().freezeDigest(plain.of(bean)))
+                .toList();
+        return () -> frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(0, GroupState::then);
     }
 
     SortedMap<String, Long> digests() {

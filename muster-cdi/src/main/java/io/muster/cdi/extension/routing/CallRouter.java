@@ -172,7 +172,10 @@ public final class CallRouter {
 
     private byte[] encode(InvocationContext call, ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt) {
         try {
-            return CommandTable.encode(bean, method, call.getParameters());
+            String id = method.formerly().isEmpty()
+                    ? method.id()
+                    : Objects.requireNonNull(machines.get(bean.group())).idOf(bean, method);
+            return CommandTable.encode(bean, method, id, call.getParameters());
         } catch (NotEncodableException e) {
             throw new CommandRejectedException(
                     CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), attempt.id());

@@ -77,8 +77,9 @@ public final class DeploymentReader {
         reading.config().ifPresent(Codecs::configure);
         // An invalid configuration is reported by itself, and must not make every migration an error too.
         client = reading.config().filter(MusterConfig::client).isPresent();
-        releases =
-                reading.config().map(config -> ReleaseKey.of(config).enabled()).orElse(true);
+        releases = reading.config()
+                .map(config -> ReleaseKey.of(config).mode() != ReleaseKey.Mode.OFF)
+                .orElse(true);
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);

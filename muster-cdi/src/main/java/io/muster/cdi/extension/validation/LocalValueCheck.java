@@ -57,7 +57,7 @@ public final class LocalValueCheck {
         this.code = code;
         this.problems = problems;
         this.onlyWarn = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");
-        this.releases = ReleaseKey.of(deployment.config()).enabled();
+        this.releases = ReleaseKey.of(deployment.config()).mode() == ReleaseKey.Mode.ON;
         this.local = new LocalFields(
                 bean.javaClass(),
                 code,

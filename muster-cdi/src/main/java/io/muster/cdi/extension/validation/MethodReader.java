@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.ApplyContext;
 import io.muster.Consistency;
+import io.muster.Formerly;
 import io.muster.cdi.Read;
 import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.BeanKeys;
@@ -109,7 +110,7 @@ final class MethodReader {
         Class<?>[] types = method.getParameterTypes();
         boolean takesContext = types.length > 0 && types[types.length - 1] == ApplyContext.class;
         int count = takesContext ? types.length - 1 : types.length;
-        String id = write.id().isEmpty() ? MethodTable.id(method, count) : write.id();
+        String id = write.id().isEmpty() ? storedId(method, count) : write.id();
         checkIds(method, id, write.formerly(), ids);
         checkAnnotations(method, where);
         checkFallback(method, where);
@@ -151,6 +152,15 @@ final class MethodReader {
                 codecs.arguments(method, parameters, names, plain(method)),
                 codec(result, method),
                 failureCodec);
+    }
+
+    /** A renamed method keeps the id that it had under its first name. */
+    private String storedId(Method method, int parameters) {
+        Formerly formerly = table.annotation(method, Formerly.class);
+        String id = MethodTable.id(method, parameters);
+        return formerly == null || formerly.value().length == 0
+                ? id
+                : formerly.value()[0] + id.substring(id.indexOf('('));
     }
 
     private FailureCodec failures(Method method, List<Class<?>> thrown) {
@@ -220,7 +230,7 @@ final class MethodReader {
         return sound && invoker != null
                 ? new ReadMethod(
                         where,
-                        MethodTable.id(method, method.getParameterCount()),
+                        storedId(method, method.getParameterCount()),
                         invoker,
                         timeout,
                         own,

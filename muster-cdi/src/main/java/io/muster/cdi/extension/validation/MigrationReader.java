@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds and checks the {@link Migrate} methods of a bean class. Reports problem 1604.
  *
- * @param releases whether {@code muster.release} is set
+ * @param releases false if {@code muster.release} is off
  * @param checkAsWrite checks that a method is deterministic
  */
 record MigrationReader(MethodTable table, boolean releases, Consumer<Method> checkAsWrite, Problems problems) {
@@ -75,7 +75,7 @@ record MigrationReader(MethodTable table, boolean releases, Consumer<Method> che
         }
         return releases
                 ? null
-                : "that would never run, because muster.release is not set. Deploy"
+                : "that would never run, because muster.release is off. Deploy"
                         + " muster.release=auto first, without the migration";
     }
 }

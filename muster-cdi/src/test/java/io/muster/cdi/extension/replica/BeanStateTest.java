@@ -175,7 +175,7 @@ class BeanStateTest {
                             deployment.beans(),
                             plain,
                             new EventQueue("default", false, event -> {}),
-                            () -> 1));
+                            new BeanCode(deployment.beans(), manager)));
         }
 
         byte[] command(String bean, String id, Object... arguments) {
@@ -184,7 +184,7 @@ class BeanStateTest {
                     if (each.name().equals(bean)
                             && method instanceof WriteMethod write
                             && write.id().equals(id)) {
-                        return CommandTable.encode(each, write, arguments);
+                        return CommandTable.encode(each, write, id, arguments);
                     }
                 }
             }

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,6 +223,16 @@ public final class ChangeSource
     @Override
     public List<StateObject> stateObjects() {
         return Inspectable.of(handler).stateObjects();
+    }
+
+    @Override
+    public boolean isHashedLater() {
+        return Inspectable.of(handler).isHashedLater();
+    }
+
+    @Override
+    public LongSupplier freezeDigest() {
+        return Inspectable.of(handler).freezeDigest();
     }
 
     @Override

@@ -1,0 +1,92 @@
+package io.muster.cdi.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.release.Editions.Annotated;
+import io.muster.cdi.release.Editions.Extended;
+import io.muster.cdi.release.Editions.Original;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Rollouts over three nodes without the key, whose state is too large to be copied for a read. */
+@Tag("slow")
+class RenamedCallsTest {
+    private static final int ITEMS = 5_000;
+
+    @TempDir
+    Path directory;
+
+    private BeanCluster cluster;
+
+    @BeforeEach
+    void start() {
+        cluster = new BeanCluster(directory, 3);
+        cluster.properties.remove("muster.release");
+        cluster.useSmallSegments();
+        cluster.startAll(Original.class);
+        cluster.on(1, Original.class).stock(ITEMS, 1_000);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void assertStops(Class<?> build, String advice) {
+        cluster.start(3, build);
+        String reason = cluster.awaitReason(3, "MUSTER-0611");
+        assertTrue(reason.contains(advice), reason);
+        assertFalse(cluster.status(3).ready());
+    }
+
+    @Test
+    void theFirstNodeStopsWithTheLineToAdd() {
+        assertStops(Editions.RenamedWrite.class, "Add @Write(id = \"stock(int,int)\") to Shelf.restock(int,int)");
+        assertStops(Editions.RenamedRead.class, "Add @Formerly(\"count\") to Shelf.size()");
+        assertStops(Editions.RenamedException.class, "Add @Formerly(\"Full\") to Crowded");
+        assertStops(Editions.Retyped.class, "Shelf.due from LocalDateTime to Instant");
+        assertEquals(ITEMS + 1, cluster.on(1, Original.class).stock(1, 1));
+    }
+
+    @Test
+    void annotatedNamesAreServedOnBothSidesOfTheSwitch() {
+        cluster.deploy(3, Annotated.class);
+        Annotated canary = cluster.on(3, Annotated.class);
+        assertEquals(ITEMS + 1, canary.restock(1, 1));
+        assertEquals(ITEMS + 1, canary.size());
+        assertThrows(Editions.Packed.class, () -> canary.check(0));
+        cluster.deploy(2, Annotated.class);
+        Original old = cluster.on(1, Original.class);
+        assertEquals(ITEMS + 2, old.stock(1, 1));
+        assertEquals(ITEMS + 2, old.count());
+        assertThrows(Editions.Full.class, () -> old.check(0));
+    }
+
+    @Test
+    void aLargeMapIsCopiedWhileWritesContinue() {
+        cluster.deploy(3, Extended.class);
+        cluster.start(2, Extended.class);
+        Original old = cluster.on(1, Original.class);
+        int[] duringCopy = {0};
+        int[] items = {ITEMS};
+        cluster.await(2, () -> {
+            boolean copies = String.valueOf(cluster.release(1).progress()).endsWith("while writes continue");
+            assertEquals(++items[0], old.stock(1, 1));
+            duringCopy[0] += copies ? 1 : 0;
+            return cluster.status(2).ready();
+        });
+        assertTrue(duringCopy[0] > 0);
+        cluster.deploy(1, Extended.class);
+        for (int node = 1; node <= 3; node++) {
+            assertEquals(items[0], cluster.on(node, Extended.class).count());
+            assertEquals(1_000, cluster.on(node, Extended.class).first().length());
+        }
+    }
+}

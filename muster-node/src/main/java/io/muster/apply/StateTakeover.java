@@ -1,0 +1,140 @@
+package io.muster.apply;
+
+import io.muster.ApplyContext;
+import io.muster.codec.Baseline;
+import io.muster.release.LocalRelease;
+import io.muster.release.Switch;
+import io.muster.release.Trial;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Loads the states of other releases into the handler of one {@link ReplicatedState}. Confined to its caller. */
+record StateTakeover(ReplicatedState state, LocalRelease release) {
+    /** The time in which a byte gets through the log to a new node, as measured between processes on one machine. */
+    private static final long NANOS_PER_BYTE = 15;
+
+    /** Another release's state in this node's handler. The deduplication tables are null if loading failed. */
+    record Outcome(@Nullable ReplicatedState tables, Trial trial) {}
+
+    /** A baseline in this node's handler, and the stored values that it was loaded without. */
+    record Copy(Baseline.Copy loaded, List<String> losses) {}
+
+    /** What a load is for. */
+    enum Purpose {
+        /** It measures what a switch would cost. */
+        TRIAL,
+        SWITCH,
+        /** The writes of the state's own release are applied next, so migrations must wait. */
+        REPLAY
+    }
+
+    /** Loads the copy of a baseline. Returns null if that fails, which loading the whole state would explain. */
+    @Nullable
+    Copy loadCopy(InputStream in) {
+        try {
+            Baseline.Copy[] loaded = new Baseline.Copy[1];
+            List<String> losses =
+                    release.code().adopt(() -> loaded[0] = release.code().loadBaseline(in), null);
+            return new Copy(loaded[0], losses);
+        } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
+            return null;
+        }
+    }
+
+    /**
+     * Loads a whole snapshot or a base.
+     *
+     * @param pending the switch that the base belongs to, or null for a trial
+     * @param copy the baseline that the base may refer to, or null
+     */
+    Outcome load(StateFormat.Reader reader, @Nullable Switch pending, @Nullable Copy copy, Purpose purpose) {
+        ReplicatedState target = state.sibling();
+        try {
+            target.loadHead(reader);
+        } catch (IOException | RuntimeException e) {
+            return failed(0, e, 0);
+        }
+        return loadRest(target, reader, pending, copy, purpose);
+    }
+
+    /** Loads what follows the head. Migrations see the seal, or without a switch the snapshot's last entry. */
+    Outcome loadRest(
+            ReplicatedState target,
+            StateFormat.Reader reader,
+            @Nullable Switch pending,
+            @Nullable Copy copy,
+            Purpose purpose) {
+        long index = pending == null ? target.applied() : pending.seal();
+        ApplyContext context = purpose == Purpose.REPLAY
+                ? null
+                : target.migrationContext(index, pending == null ? 0 : pending.millis());
+        long began = release.nanoTime();
+        long[] loadNanos = {0};
+        Baseline.Copy loaded = copy == null ? Baseline.Action::run : copy.loaded;
+        try {
+            SortedSet<String> losses = new TreeSet<>(copy == null ? List.of() : copy.losses);
+            losses.addAll(release.code()
+                    .adopt(
+                            () -> {
+                                loaded.loadChanges(() -> target.loadRest(reader));
+                                loadNanos[0] = release.nanoTime() - began;
+                            },
+                            context));
+            long nanos = release.nanoTime() - began;
+            Trial.Pause pause = purpose == Purpose.TRIAL
+                    ? predict(target, reader.position(), loadNanos[0], nanos - loadNanos[0])
+                    : Trial.Pause.UNKNOWN;
+            return new Outcome(target, new Trial(index, null, List.copyOf(losses), nanos, pause));
+        } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
+            return failed(index, e, release.nanoTime() - began);
+        }
+    }
+
+    /** Rehearses the donor's part on the loaded state: it saves all that a baseline does not hold. */
+    private Trial.Pause predict(ReplicatedState loaded, long bytes, long loadNanos, long migrationNanos)
+            throws IOException {
+        ByteCounter rest = new ByteCounter();
+        long saveNanos;
+        try (Baseline baseline = release.code().baseline()) {
+            long began = release.nanoTime();
+            if (baseline == null) {
+                loaded.save(rest);
+            } else {
+                baseline.saveChanges(() -> loaded.save(rest));
+            }
+            saveNanos = release.nanoTime() - began;
+            long baselineBytes = baseline == null ? 0 : Math.max(0, bytes - rest.count);
+            long baselineLoadNanos = (long) ((double) loadNanos * baselineBytes / bytes);
+            long nanos = saveNanos + rest.count * NANOS_PER_BYTE + loadNanos - baselineLoadNanos + migrationNanos;
+            // Saving immutable values takes about half as long as loading them.
+            return new Trial.Pause(
+                    nanos, nanos + baselineBytes * NANOS_PER_BYTE + baselineLoadNanos * 3 / 2, bytes, baselineBytes);
+        }
+    }
+
+    private static Outcome failed(long index, Throwable failure, long nanos) {
+        String text = failure instanceof Error || failure.getMessage() == null
+                ? failure.toString()
+                : failure.getMessage().replaceFirst("^section handler: ", "");
+        return new Outcome(null, new Trial(index, text, List.of(), nanos, Trial.Pause.UNKNOWN));
+    }
+
+    private static final class ByteCounter extends OutputStream {
+        private long count;
+
+        @Override
+        public void write(int single) {
+            count++;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            count += length;
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.muster.node.release;
+
+import io.muster.node.state.ReleaseView;
+import io.muster.release.CodeOutline;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets the {@link CodeOutline} of the active release for a standby, from this node's file or from a member, and
+ * compares it with that of this node's build. The agent calls {@link #step}; any thread may call the other methods.
+ */
+final class ActiveOutline {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * What is known of a release.
+     *
+     * @param outline its outline, or null if no member that was asked has one
+     * @param misread why this build would misread its state, or null
+     * @param conflict why calls would fail while both builds run, or null
+     * @param conflictIfLarge the same for a state that is too large to be copied for a read
+     */
+    private record Known(
+            long release,
+            @Nullable CodeOutline outline,
+            @Nullable String misread,
+            @Nullable String conflict,
+            @Nullable String conflictIfLarge) {}
+
+    private final ReleasedGroup group;
+    private final OutlineFile file;
+    private final @Nullable CodeOutline own;
+    private final Map<Long, CompletableFuture<byte[]>> answers = new TreeMap<>();
+    private long asked;
+    private volatile Known known = new Known(0, null, null, null, null);
+
+    ActiveOutline(ReleasedGroup group, OutlineFile file) {
+        this.group = group;
+        this.file = file;
+        byte[] encoded = file.get(group.id(), OutlineFile.LAST_BUILD);
+        this.own = encoded == null ? null : CodeOutline.decode(encoded);
+    }
+
+    /** Does what is due. */
+    void step(ReleaseView view, Runnable wake) {
+        long active = view.ledger().active();
+        file.onActive(group.id(), active);
+        if (asked != active) {
+            asked = active;
+            answers.clear();
+            group.state().release().code().onActive(null);
+        }
+        if (view.replica() || own == null) {
+            known = known.release == active ? known : new Known(active, null, null, null, null);
+        } else if (known.release != active || known.outline == null) {
+            byte[] encoded = file.get(group.id(), active);
+            if (encoded == null) {
+                ask(active, wake);
+            } else {
+                compare(own, active, CodeOutline.decode(encoded));
+            }
+        }
+    }
+
+    private void ask(long active, Runnable wake) {
+        List<Long> members = group.peers(standing -> true);
+        answers.keySet().retainAll(members);
+        answers.values().removeIf(answer -> answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer));
+        for (long member : members) {
+            CompletableFuture<byte[]> answer = answers.computeIfAbsent(member, key -> {
+                CompletableFuture<byte[]> sent =
+                        ReleaseRequests.askRelease(group, ReleasedGroup.nameOf(group.view(), key), active, TIMEOUT);
+                var unused = sent.thenRun(wake);
+                return sent;
+            });
+            byte[] encoded =
+                    answer.state() == Future.State.SUCCESS ? ReleaseRequests.outline(answer.resultNow()) : null;
+            if (encoded != null) {
+                file.put(group.id(), active, encoded);
+                file.save();
+                wake.run();
+                return;
+            }
+        }
+        boolean answered = answers.values().stream()
+                .allMatch(answer -> answer.state() == Future.State.SUCCESS || ReleaseRequests.isDeclined(answer));
+        known = new Known(answered ? active : 0, null, null, null, null);
+    }
+
+    private void compare(CodeOutline mine, long release, CodeOutline active) {
+        group.state().release().code().onActive(active);
+        known = new Known(
+                release,
+                active,
+                mine.misreadState(active),
+                mine.conflictWith(active, true),
+                mine.conflictWith(active, false));
+    }
+
+    /** Returns whether the outline of the active release has been compared, or no reachable member has it. */
+    boolean isSettled(ReleaseView view) {
+        return own == null || known.release == view.ledger().active();
+    }
+
+    /** Returns whether the outline is known, which shows that the replicas can prepare a switch. */
+    boolean isKnown(ReleaseView view) {
+        Known now = known;
+        return now.release == view.ledger().active() && now.outline != null;
+    }
+
+    /** Returns why this build would misread the state of the active release, or null. */
+    @Nullable
+    String misread(ReleaseView view) {
+        Known now = known;
+        return now.release == view.ledger().active() ? now.misread : null;
+    }
+
+    /** Returns why calls would fail while this build runs beside the active release, or null. */
+    @Nullable
+    String conflict(ReleaseView view, boolean copiesState) {
+        Known now = known;
+        return now.release != view.ledger().active() ? null : copiesState ? now.conflict : now.conflictIfLarge;
+    }
+
+    /** Returns those of some writes that this build may apply differently from the active release. */
+    List<String> changed(ReleaseView view, Collection<String> writes) {
+        Known now = known;
+        if (view.ledger().active() == group.state().release().formerId()) {
+            return List.of();
+        }
+        CodeOutline active = now.release == view.ledger().active() ? now.outline : null;
+        return writes.stream()
+                .filter(write -> own == null || active == null || !own.appliesLike(active, write))
+                .toList();
+    }
+}

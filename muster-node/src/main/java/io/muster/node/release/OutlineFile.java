@@ -1,0 +1,159 @@
+package io.muster.node.release;
+
+import io.muster.codec.Packer;
+import io.muster.codec.Unpacker;
+import io.muster.log.AtomicFiles;
+import io.muster.log.LogDevice;
+import io.muster.node.env.NodeLogger;
+import io.muster.node.storage.NodeStorage;
+import io.muster.record.RecordFormat;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file with the {@link CodeOutline}s of the builds that have written this node's data, by group and release.
+ * Thread-safe.
+ *
+ * <pre>
+ * file  = int32 CRC-32C of the rest, bool whether the cluster may be new, group, ...
+ * group = int id, int active release, int count, (int release, bin outline), ...
+ * </pre>
+ *
+ * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
+ */
+public final class OutlineFile {
+    /** Stands for the last build that has started, in place of a release. */
+    static final long LAST_BUILD = 0;
+
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final String NAME = "outlines";
+    private static final int BYTES_MAX = 64 << 20;
+    private static final int OUTLINES_MAX = 8;
+
+    private static final class Group {
+        private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
+        private long active;
+    }
+
+    private final LogDevice files;
+    private final Map<Integer, Group> groups = new TreeMap<>();
+    private boolean mayBeNew;
+    private byte[] stored = {};
+
+    /** Reads the file of a node whose storage has just been opened. */
+    public OutlineFile(NodeStorage storage) {
+        this.files = storage.files();
+        if (files.exists(NAME)) {
+            read();
+        }
+        // The first entry holds only the initial members.
+        mayBeNew |= storage.log().groups().stream()
+                .allMatch(group -> storage.log().restored(group).terms().lastIndex() <= 1);
+    }
+
+    private void read() {
+        try (LogDevice.File file = files.open(NAME)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
+            file.read(0, bytes);
+            byte[] content = Arrays.copyOfRange(bytes.array(), Integer.BYTES, bytes.capacity());
+            if (content.length == 0 || bytes.getInt(0) != checksum(content)) {
+                return;
+            }
+            Unpacker in = new Unpacker(content);
+            mayBeNew = in.bool();
+            while (!in.isAtEnd()) {
+                Group group = of(in.integer(1, Integer.MAX_VALUE));
+                group.active = in.integer();
+                for (long left = in.integer(); left > 0; left--) {
+                    group.outlines.put(in.integer(), in.binary());
+                }
+            }
+            stored = content;
+        }
+    }
+
+    private static int checksum(byte[] content) {
+        return RecordFormat.crc(ByteBuffer.wrap(content), 0, content.length);
+    }
+
+    private Group of(int group) {
+        return groups.computeIfAbsent(group, any -> new Group());
+    }
+
+    /** Returns whether this version has created the data directory, so that its cluster may have begun with it. */
+    synchronized boolean mayBeNew() {
+        return mayBeNew;
+    }
+
+    /** Returns the release that was active when this node last knew it, or 0. */
+    synchronized long active(int group) {
+        return of(group).active;
+    }
+
+    /** Returns the encoded outline of a release, or null. */
+    synchronized byte @Nullable [] get(int group, long release) {
+        return of(group).outlines.get(release);
+    }
+
+    /** Adds an outline, which is durable after the next {@link #save}. */
+    synchronized void put(int group, long release, byte[] outline) {
+        Group known = of(group);
+        known.outlines.putLast(release, outline);
+        if (known.outlines.size() > OUTLINES_MAX) {
+            known.outlines.keySet().stream()
+                    .filter(each -> each != known.active && each != LAST_BUILD)
+                    .findFirst()
+                    .ifPresent(known.outlines::remove);
+        }
+    }
+
+    /** Records the active release of a group. */
+    synchronized void onActive(int group, long release) {
+        if (of(group).active != release) {
+            of(group).active = release;
+            save();
+        }
+    }
+
+    /** Replaces the file if it has changed. A failure is only logged, so that a node with a full disk can start. */
+    synchronized void save() {
+        if (!mayBeNew && groups.values().stream().allMatch(group -> group.outlines.isEmpty() && group.active == 0)) {
+            return;
+        }
+        Packer out = new Packer();
+        out.bool(mayBeNew);
+        groups.forEach((id, group) -> {
+            out.integer(id);
+            out.integer(group.active);
+            out.integer(group.outlines.size());
+            group.outlines.forEach((release, outline) -> {
+                out.integer(release);
+                out.binary(outline);
+            });
+        });
+        byte[] content = out.toByteArray();
+        try {
+            if (!Arrays.equals(content, stored)) {
+                AtomicFiles.replace(
+                        files,
+                        NAME,
+                        ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum(content)),
+                        ByteBuffer.wrap(content));
+                stored = content;
+            }
+        } catch (UncheckedIOException e) {
+            LOG.log(
+                    Level.WARNING,
+                    "MUSTER-0202 cannot record this node's build, so the next start may overlook a changed type: "
+                            + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.muster.node.release;
+
+import io.muster.CommandRejectedException;
+import io.muster.MusterConfig;
+import io.muster.apply.ApplyLimits;
+import io.muster.apply.Envelope;
+import io.muster.apply.ReleaseTracker;
+import io.muster.apply.ReplicatedState;
+import io.muster.apply.UnreadableStateException;
+import io.muster.node.storage.NodeStorage;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.raft.Restored;
+import io.muster.raft.SnapshotMark;
+import io.muster.release.ApplicationCode;
+import io.muster.release.CodeOutline;
+import io.muster.release.LocalRelease;
+import io.muster.release.ReleaseKey;
+import io.muster.release.Trial;
+import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.snapshot.SnapshotReader;
+import io.muster.spi.CommandHandler;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the build of a starting node with the data in its directory, before any thread runs.
+ *
+ * <p>Without an active release, no trial precedes the use of the data, so a build that would misread it must not start.
+ * The only node of a development cluster must start whatever has changed, so it examines its data beforehand.
+ */
+public final class StoredDataCheck {
+    private static final int PAGE_BYTES = 1 << 20;
+
+    private final MusterConfig config;
+    private final NodeStorage storage;
+    private final OutlineFile outlines;
+    private final boolean thorough;
+
+    /** {@code thorough} makes the check load the data, and find every reason why the build cannot take it. */
+    public StoredDataCheck(MusterConfig config, NodeStorage storage, OutlineFile outlines, boolean thorough) {
+        this.config = config;
+        this.storage = storage;
+        this.outlines = outlines;
+        this.thorough = thorough;
+    }
+
+    /**
+     * Records the outlines of the handlers as those of the last build. The handlers keep their states.
+     *
+     * @param ids the id of each group
+     * @return why the build does not fit the data, starting with an error code, or null
+     */
+    public @Nullable String check(Map<String, CommandHandler> handlers, Map<String, Integer> ids) {
+        for (Map.Entry<String, CommandHandler> group : handlers.entrySet()) {
+            String problem = check(group.getKey(), Objects.requireNonNull(ids.get(group.getKey())), group.getValue());
+            if (problem != null) {
+                return "MUSTER-0611 this build cannot take the state of group " + group.getKey() + ": " + problem;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String check(String group, int id, CommandHandler handler) {
+        CodeOutline found = group.startsWith("muster-") || config.client() ? null : CodeOutline.of(handler);
+        if (found == null) {
+            return null;
+        }
+        CodeOutline own = found.with(ReleaseKey.of(config).text());
+        long active = outlines.active(id);
+        byte[] encoded = own.encode();
+        byte[] stored = outlines.get(id, active == 0 ? OutlineFile.LAST_BUILD : active);
+        Restored restored = storage.restored(id);
+        if (!Arrays.equals(stored, encoded) && restored.terms().lastIndex() > 1 && (thorough || active == 0)) {
+            String problem = stored == null ? null : misread(own, CodeOutline.decode(stored));
+            problem = problem == null && thorough ? load(group, id, handler, restored, active != 0) : problem;
+            if (problem != null) {
+                return problem;
+            }
+        }
+        outlines.put(id, OutlineFile.LAST_BUILD, encoded);
+        return null;
+    }
+
+    private static @Nullable String misread(CodeOutline own, CodeOutline stored) {
+        String problem = own.misreadState(stored);
+        return problem == null ? own.misreadWrites(stored) : problem;
+    }
+
+    private @Nullable String load(String group, int id, CommandHandler handler, Restored restored, boolean released) {
+        ApplicationCode code = ApplicationCode.of(handler);
+        SnapshotMark mark = restored.snapshot();
+        try {
+            String problem = mark == null ? null : loadSnapshot(group, id, handler, mark, released && code != null);
+            long last = restored.terms().lastIndex();
+            for (long next = mark == null ? 1 : mark.last().index() + 1; problem == null && next <= last; ) {
+                List<Entry> page = storage.log().read(id, next, last, PAGE_BYTES);
+                next = page.getLast().index() + 1;
+                problem = page.stream()
+                        .filter(entry -> entry.kind() == EntryKind.COMMAND)
+                        .flatMap(entry -> Envelope.commands(entry.payload().toArray()).stream())
+                        .map(command -> unknownPart(handler, released ? code : null, command))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
+            }
+            return problem;
+        } catch (UnreadableStateException e) {
+            // Damage is no reason to give up the data.
+            return e.getCause() instanceof SnapshotDamagedException ? null : e.getMessage();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private @Nullable String loadSnapshot(
+            String group, int id, CommandHandler handler, SnapshotMark mark, boolean released) throws IOException {
+        ByteArrayOutputStream initial = new ByteArrayOutputStream();
+        handler.save(initial);
+        ApplicationCode code = ApplicationCode.of(handler);
+        ReplicatedState state = new ReplicatedState(
+                group, handler, ApplyLimits.DEFAULT, code == null ? null : new LocalRelease(code, "", () -> 0));
+        if (released) {
+            state.releases().standIn(ReleaseTracker.StandIn.ANY);
+        }
+        try (SnapshotReader reader = storage.snapshots().read(id, mark.last()).orElseThrow()) {
+            Trial trial = state.load(reader).releases().trial();
+            return trial == null ? null : trial.problem(false);
+        } catch (IllegalStateException e) {
+            return e.getMessage();
+        } finally {
+            handler.load(new ByteArrayInputStream(initial.toByteArray()));
+        }
+    }
+
+    private static @Nullable String unknownPart(
+            CommandHandler handler, @Nullable ApplicationCode code, byte[] command) {
+        try {
+            String unknown = code == null ? null : code.unknownPart(command);
+            if (code == null) {
+                var unused = handler.showCommand(command);
+            }
+            return unknown == null ? null : "the log has " + unknown + ", which it does not know";
+        } catch (CommandRejectedException e) {
+            return null;
+        } catch (RuntimeException e) {
+            return e.getMessage();
+        }
+    }
+}

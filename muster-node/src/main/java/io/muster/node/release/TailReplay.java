@@ -1,0 +1,107 @@
+package io.muster.node.release;
+
+import io.muster.node.env.NodeLogger;
+import io.muster.node.state.ReleaseView;
+import io.muster.raft.Payload;
+import io.muster.release.Switch;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the base of a switch from this standby's log, when no node of the active release runs and no snapshot covers
+ * its last writes. That needs a build which has changed none of those writes, except in development. Confined to the
+ * agent, except for {@link #obstacle}.
+ */
+final class TailReplay {
+    private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final int NAMES_MAX = 5;
+
+    private final ReleasedGroup group;
+    private final ActiveOutline outline;
+    private volatile long seal;
+    private boolean known;
+    private @Nullable LogTail tail;
+    private @Nullable CompletableFuture<List<Payload>> base;
+    private String replayed = "";
+    private volatile @Nullable String obstacle;
+
+    TailReplay(ReleasedGroup group, ActiveOutline outline) {
+        this.group = group;
+        this.outline = outline;
+    }
+
+    /** Returns why this node cannot replay the writes, or null if it has not found a reason. */
+    @Nullable
+    String obstacle() {
+        return obstacle;
+    }
+
+    /** Returns whether a replay may still give a base. */
+    boolean isUnderWay() {
+        return seal != 0 && obstacle == null;
+    }
+
+    /** Frees the entries and the base. */
+    void clear() {
+        seal = 0;
+        tail = null;
+        base = null;
+        obstacle = null;
+    }
+
+    /** Does what is due, and returns the base once there is one. */
+    @Nullable
+    List<Payload> step(ReleaseView view, Switch pending, Runnable wake) {
+        if (seal != pending.seal()) {
+            clear();
+            seal = pending.seal();
+            tail = new LogTail(group, view, pending);
+        }
+        try {
+            boolean mayDiffer = obstacle == null || known != outline.isKnown(view);
+            if (tail != null && tail.read(wake) && outline.isSettled(view) && mayDiffer) {
+                known = outline.isKnown(view);
+                begin(view, tail, wake);
+            }
+        } catch (IllegalStateException e) {
+            obstacle = e.getMessage();
+            tail = null;
+        }
+        if (base == null || !base.isDone()) {
+            return null;
+        }
+        if (base.isCompletedExceptionally()) {
+            obstacle = "its replay has failed: " + base.exceptionNow().getMessage();
+            return null;
+        }
+        if (!replayed.isEmpty()) {
+            LOG.log(Level.INFO, "group " + group.name() + " has replayed " + replayed);
+            replayed = "";
+        }
+        return base.resultNow();
+    }
+
+    private void begin(ReleaseView view, LogTail read, Runnable wake) {
+        SortedMap<String, Long> writes = read.writes();
+        List<String> changed = outline.changed(view, writes.keySet());
+        String names = String.join(", ", changed.subList(0, Math.min(changed.size(), NAMES_MAX)));
+        if (!changed.isEmpty() && !group.isForDevelopment()) {
+            // A member that starts later may know the outline of the active release.
+            obstacle = "this build may have changed " + names;
+            return;
+        }
+        long count = writes.values().stream().mapToLong(Long::longValue).sum();
+        replayed = count + " writes with the new code"
+                + (changed.isEmpty()
+                        ? ", which has changed none of them"
+                        : ", because muster.preset is development. It may have changed " + names);
+        obstacle = null;
+        tail = null;
+        base = read.replay(!changed.isEmpty());
+        var unused = base.whenComplete((chunks, failure) -> wake.run());
+    }
+}

@@ -1,0 +1,73 @@
+package io.muster.node.state;
+
+import io.muster.codec.StateFindings;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.snapshots.SnapshotProgress;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.snapshot.SnapshotStore;
+import io.muster.spi.StateWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves the small state of a group with releases as soon as the group is idle. After a crash, changed code can take
+ * over only the writes that a snapshot covers.
+ *
+ * <p>Such a snapshot frees no part of the log, so a member that is away still gets every entry.
+ */
+@ConfinedTo("apply")
+final class IdleSnapshot {
+    private static final long IDLE_NANOS = 1_000_000_000L;
+    private static final long STATE_BYTES_MAX = 4L << 20;
+
+    /** Most of an entry is its envelope and its names, which add nothing to the state. */
+    private static final int LOG_BYTES_PER_STATE_BYTE = 4;
+
+    private boolean unsaved;
+    private long appliedAt;
+
+    void onApplied(long now) {
+        unsaved = true;
+        appliedAt = now;
+    }
+
+    void onSaved() {
+        unsaved = false;
+    }
+
+    /** Returns whether a snapshot is wanted, given the size of the last one and of the entries since. */
+    boolean isWanted(GroupStateMachine state, long snapshotBytes, long logBytes) {
+        return unsaved
+                && snapshotBytes + logBytes / LOG_BYTES_PER_STATE_BYTE < STATE_BYTES_MAX
+                && state.hasActiveRelease()
+                && state.isComparable()
+                && state.unsavable() == null;
+    }
+
+    /** Captures the state if the group is idle, and returns the task that stores it. Otherwise returns null. */
+    @Nullable
+    SnapshotTask begin(int group, GroupStateMachine state, SnapshotProgress progress, SnapshotStore store, long now) {
+        if (now - appliedAt < IDLE_NANOS) {
+            return null;
+        }
+        unsaved = false;
+        long lastCommand = state.state().releases().lastCommand();
+        StateWriter frozen =
+                store.marks(group).stream().anyMatch(mark -> mark.last().index() >= lastCommand) ? null : freeze(state);
+        if (frozen == null) {
+            return null;
+        }
+        progress.retain = state.applied();
+        progress.underway = true;
+        return new SnapshotTask.Save(group, state.mark(), progress, frozen);
+    }
+
+    private static @Nullable StateWriter freeze(GroupStateMachine state) {
+        try (StateFindings findings = StateFindings.ofSnapshot(null)) {
+            findings.giveUpIfLarge();
+            return state.freeze();
+        } catch (RuntimeException e) {
+            // The next regular snapshot reports the same failure.
+            return null;
+        }
+    }
+}

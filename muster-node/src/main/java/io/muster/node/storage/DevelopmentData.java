@@ -1,0 +1,55 @@
+package io.muster.node.storage;
+
+import io.muster.MusterConfig;
+import io.muster.Preset;
+import io.muster.spi.Storage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Moves aside the data of a development node that its new build cannot take. */
+public final class DevelopmentData {
+    private static final String ASIDE = "outdated-";
+
+    /** The directory may hold the files of other programs, and the lock must stay where it is. */
+    private static final Pattern OWN = Pattern.compile("log|snap|kept|blobs-.*\\.mv|replay--?\\d+"
+            + "|(node\\.(id|diary)|(placement|definitions)\\.state|builds|outlines|promises)(\\.tmp)?");
+
+    private DevelopmentData() {}
+
+    /** Returns whether a node may give up its data: it is for development, and no other node shares the data. */
+    public static boolean isExpendable(MusterConfig config, Storage storage) {
+        Path directory = config.storage().dataDirectory();
+        return config.preset() == Preset.DEVELOPMENT
+                && storage == Storage.STANDARD
+                && directory != null
+                && Files.exists(directory.resolve("node.id"))
+                && !config.peers().discovered()
+                && config.peers().list().stream()
+                        .allMatch(peer -> config.node().id().equals(peer.id()));
+    }
+
+    /** Moves the files of Muster in an unlocked data directory into a new directory inside it, and returns that. */
+    public static Path moveAside(Path directory) {
+        try (Stream<Path> listed = Files.list(directory)) {
+            List<Path> content = listed.filter(
+                            each -> OWN.matcher(each.getFileName().toString()).matches())
+                    .toList();
+            int number = 1;
+            while (Files.exists(directory.resolve(ASIDE + number))) {
+                number++;
+            }
+            Path aside = Files.createDirectory(directory.resolve(ASIDE + number));
+            for (Path each : content) {
+                Files.move(each, aside.resolve(each.getFileName()));
+            }
+            return aside.toAbsolutePath();
+        } catch (IOException e) {
+            throw NodeStorage.rejected("muster.data.dir: the data in " + directory
+                    + " does not fit this build, and cannot be moved aside (" + e + "). Delete it");
+        }
+    }
+}

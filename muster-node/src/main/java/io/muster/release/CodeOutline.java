@@ -1,0 +1,214 @@
+package io.muster.release;
+
+import io.muster.codec.Codecs;
+import io.muster.codec.StoredTypes;
+import io.muster.codec.TypeCodec;
+import io.muster.spi.CommandHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one build of a group's code stores and offers. Nodes keep and exchange outlines, so that a build can tell how it
+ * differs from one whose classes it does not have.
+ *
+ * @param state the types of the fields
+ * @param writes the types of the arguments and results of the writes
+ * @param reads the same for the reads
+ * @param operations the writes and reads by {@code Bean.id}; the empty name stands for all commands of a state machine
+ * @param dropped the operations and exceptions that were removed on purpose, as {@code Bean.name}
+ */
+public record CodeOutline(
+        StoredTypes state,
+        StoredTypes writes,
+        StoredTypes reads,
+        SortedMap<String, Operation> operations,
+        SortedSet<String> dropped) {
+    private static final String NEW_NAME = ". Restore the type, and give the new one a new name";
+
+    /**
+     * A write or a read.
+     *
+     * @param signature the simple names of the types of its parameters and result
+     * @param uses one bit for each field and method that its body uses
+     * @param reach a hash of all that can change its effect, or 0 if that is not known
+     * @param formerly the other names under which it is applied
+     * @param exceptions the stored names of the application's exceptions that it throws
+     */
+    public record Operation(
+            boolean write, String signature, long uses, long reach, List<String> formerly, List<String> exceptions) {
+        /** As in version control, a method counts as renamed if it is still more than half the same. */
+        boolean resembles(Operation other) {
+            return write == other.write
+                    && signature.equals(other.signature)
+                    && (uses == other.uses || 2 * Long.bitCount(uses & other.uses) > Long.bitCount(uses | other.uses));
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Stored(
+            byte[] state,
+            byte[] writes,
+            byte[] reads,
+            SortedMap<String, Operation> operations,
+            SortedSet<String> dropped) {
+        static final TypeCodec<Stored> CODEC = new Codecs(List.of()).of(Stored.class, "outline");
+    }
+
+    /** Returns the outline of a handler, or null if it has none. */
+    public static @Nullable CodeOutline of(CommandHandler handler) {
+        ApplicationBuild build = ApplicationBuild.of(handler);
+        return build == null ? null : build.outline().get();
+    }
+
+    /** Returns this outline for a node whose configuration adds a text to its code. */
+    public CodeOutline with(String text) {
+        SortedMap<String, Operation> all = new TreeMap<>(operations);
+        all.replaceAll((name, it) -> new Operation(
+                it.write,
+                it.signature,
+                it.uses,
+                it.reach == 0 ? 0 : it.reach ^ text.hashCode(),
+                it.formerly,
+                it.exceptions));
+        return new CodeOutline(state, writes, reads, all, dropped);
+    }
+
+    /** Returns the encoded outline. Equal builds give equal bytes. */
+    public byte[] encode() {
+        return Stored.CODEC.encode(new Stored(state.encode(), writes.encode(), reads.encode(), operations, dropped));
+    }
+
+    /**
+     * Decodes untrusted bytes.
+     *
+     * @throws RuntimeException if they are no outline
+     */
+    public static CodeOutline decode(byte[] bytes) {
+        Stored stored = Objects.requireNonNull(Stored.CODEC.decode(bytes));
+        return new CodeOutline(
+                StoredTypes.decode(stored.state),
+                StoredTypes.decode(stored.writes),
+                StoredTypes.decode(stored.reads),
+                stored.operations,
+                stored.dropped);
+    }
+
+    /** Returns whether this build applies a write, which is given by its description, exactly as another did. */
+    public boolean appliesLike(CodeOutline other, String write) {
+        long reach = reachOf(write);
+        return reach != 0 && reach == other.reachOf(write);
+    }
+
+    private long reachOf(String write) {
+        Operation known = operations.getOrDefault(write, operations.get(""));
+        return known == null ? 0 : known.reach;
+    }
+
+    /** Returns whether this build applies or answers the calls with a name. */
+    public boolean offers(String name) {
+        return operations.containsKey(name)
+                || operations.values().stream().anyMatch(each -> each.formerly.contains(name));
+    }
+
+    /** Returns why this build would misread the state of another, with the remedy, or null. */
+    public @Nullable String misreadState(CodeOutline stored) {
+        return changes(stored.state.misreadBy(state), NEW_NAME + ", which a @Migrate method fills");
+    }
+
+    /** Returns why this build and another would misread the writes of each other, with the remedy, or null. */
+    public @Nullable String misreadWrites(CodeOutline other) {
+        return misread(other.writes, writes);
+    }
+
+    private static @Nullable String misread(StoredTypes theirs, StoredTypes ours) {
+        return changes(theirs.misreadBy(ours), NEW_NAME);
+    }
+
+    private static @Nullable String changes(List<String> found, String remedy) {
+        return found.isEmpty()
+                ? null
+                : "it would misread stored values, because it changes " + found.getFirst()
+                        + (found.size() > 1 ? " and " + (found.size() - 1) + " more" : "") + remedy;
+    }
+
+    /**
+     * Returns why calls would fail or be misread while this build runs beside the active one, with the line to add, or
+     * null.
+     *
+     * @param copiesState whether a read that the other build lacks can run on a copy of the state
+     */
+    public @Nullable String conflictWith(CodeOutline active, boolean copiesState) {
+        return Stream.concat(
+                        Stream.of(misreadWrites(active), misread(active.reads, reads)),
+                        active.operations.entrySet().stream()
+                                .map(old -> offers(old.getKey())
+                                        ? renamedException(old.getKey(), old.getValue(), active)
+                                        : old.getValue().write || !copiesState
+                                                ? renamed(old.getKey(), old.getValue(), active)
+                                                : null))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable String renamed(String name, Operation old, CodeOutline active) {
+        String bean = name.substring(0, name.indexOf('.') + 1);
+        String id = name.substring(bean.length());
+        for (Map.Entry<String, Operation> each : operations.entrySet()) {
+            String added = each.getKey();
+            if (added.startsWith(bean)
+                    && !active.offers(added)
+                    && old.resembles(each.getValue())
+                    && !dropped.contains(name)
+                    && !active.dropped.contains(added)) {
+                String line = old.write
+                        ? "@Write(id = \"" + id + "\")"
+                        : "@Formerly(\"" + id.replaceFirst("\\(.*", "") + "\")";
+                return advice(added, line, id);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String renamedException(String name, Operation old, CodeOutline active) {
+        String bean = name.substring(0, name.indexOf('.') + 1);
+        Operation own = operations.get(name);
+        String lost = old.exceptions.stream()
+                .filter(each -> !mayThrow(each))
+                .findFirst()
+                .orElse(null);
+        String added = own == null
+                ? null
+                : own.exceptions.stream()
+                        .filter(each -> !active.mayThrow(each))
+                        .findFirst()
+                        .orElse(null);
+        if (lost == null
+                || added == null
+                || dropped.contains(bean + simple(lost))
+                || active.dropped.contains(bean + simple(added))) {
+            return null;
+        }
+        boolean moved = !lost.replaceFirst("[^.$]*$", "").equals(added.replaceFirst("[^.$]*$", ""));
+        return advice(simple(added), "@Formerly(\"" + (moved ? lost : simple(lost)) + "\")", simple(lost));
+    }
+
+    private boolean mayThrow(String exception) {
+        return operations.values().stream().anyMatch(each -> each.exceptions.contains(exception));
+    }
+
+    private static String simple(String className) {
+        return className.replaceFirst(".*[.$]", "");
+    }
+
+    private static String advice(String added, String line, String old) {
+        return "calls would fail during the rollout. Add " + line + " to " + added
+                + ". If that is no rename, add @Dropped(\"" + old + "\") to the bean";
+    }
+}
