@@ -1,7 +1,6 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
-import io.muster.apply.StateTakeover.Purpose;
 import io.muster.codec.Baseline;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
@@ -113,7 +112,7 @@ public final class ReleaseTracker {
     public void tryOut(InputStream snapshot) throws IOException {
         if (takeHandler()) {
             trial = takeover()
-                    .load(new StateFormat.Reader(snapshot), null, null, Purpose.TRIAL)
+                    .load(new StateFormat.Reader(snapshot), null, null, StateTakeover.Purpose.TRIAL)
                     .trial();
         }
     }
@@ -152,8 +151,8 @@ public final class ReleaseTracker {
         return release == (standIn == null ? local().id() : standIn.release);
     }
 
-    private Purpose purpose() {
-        return standIn == null || standIn.migrates ? Purpose.SWITCH : Purpose.REPLAY;
+    private StateTakeover.Purpose purpose() {
+        return standIn == null || standIn.migrates ? StateTakeover.Purpose.SWITCH : StateTakeover.Purpose.REPLAY;
     }
 
     /**
@@ -362,7 +361,7 @@ public final class ReleaseTracker {
         } else {
             // The trial saves the loaded state, which only a replica may do.
             trial = takeover()
-                    .loadRest(state, reader, null, null, Purpose.TRIAL)
+                    .loadRest(state, reader, null, null, StateTakeover.Purpose.TRIAL)
                     .trial();
             replica = false;
         }

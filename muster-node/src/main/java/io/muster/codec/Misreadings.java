@@ -1,7 +1,5 @@
 package io.muster.codec;
 
-import io.muster.codec.StoredType.Kind;
-import io.muster.codec.StoredType.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,7 +51,7 @@ final class Misreadings {
             Pair pair = pending.remove();
             StoredType writer = written.get(pair.from);
             StoredType reader = read.get(pair.to);
-            if ((writer.kind() != Kind.JSON || reader.kind() != Kind.JSON) && anyMisread(pair)) {
+            if ((writer.kind() != StoredType.Kind.JSON || reader.kind() != StoredType.Kind.JSON) && anyMisread(pair)) {
                 texts.add(RemovedMembers.printable(pair.where) + " from " + RemovedMembers.printable(writer.name())
                         + " to " + RemovedMembers.printable(reader.name()));
             }
@@ -80,13 +78,13 @@ final class Misreadings {
     /** Returns the types that a JSON value can have, or else the type itself. */
     private static List<StoredType> alternatives(List<StoredType> types, int position) {
         StoredType type = types.get(position);
-        if (type.kind() != Kind.JSON) {
+        if (type.kind() != StoredType.Kind.JSON) {
             return List.of(type);
         }
         List<StoredType> all = new ArrayList<>();
-        JSON_SCALARS.forEach(name -> all.add(new StoredType(Kind.SCALAR, name, List.of(), new TreeMap<>())));
-        all.add(new StoredType(Kind.ARRAY, "", List.of(position), new TreeMap<>()));
-        all.add(new StoredType(Kind.MAP, "", List.of(position, position), new TreeMap<>()));
+        JSON_SCALARS.forEach(name -> all.add(new StoredType(StoredType.Kind.SCALAR, name, List.of(), new TreeMap<>())));
+        all.add(new StoredType(StoredType.Kind.ARRAY, "", List.of(position), new TreeMap<>()));
+        all.add(new StoredType(StoredType.Kind.MAP, "", List.of(position, position), new TreeMap<>()));
         return all;
     }
 
@@ -95,13 +93,14 @@ final class Misreadings {
         if (isSequence(writer) && isSequence(reader)) {
             add(where, element(writer), element(reader));
             // A set drops the duplicates.
-            return reader.kind() == Kind.SET
-                    && writer.kind() != Kind.SET
+            return reader.kind() == StoredType.Kind.SET
+                    && writer.kind() != StoredType.Kind.SET
                     && !Collections.disjoint(formats(written, element(writer)), formats(read, element(reader)));
         }
-        if (writer.kind() == reader.kind() && (writer.kind() == Kind.OBJECT || writer.kind() == Kind.SEALED)) {
+        if (writer.kind() == reader.kind()
+                && (writer.kind() == StoredType.Kind.OBJECT || writer.kind() == StoredType.Kind.SEALED)) {
             reader.parts().forEach((name, part) -> {
-                Part stored = writer.parts().get(name);
+                StoredType.Part stored = writer.parts().get(name);
                 if (stored != null) {
                     add(reader.name() + "." + part.name(), stored.type(), part.type());
                 }
@@ -121,20 +120,20 @@ final class Misreadings {
             add(where, element(writer), element(reader));
             return false;
         }
-        boolean toMap = reader.kind() == Kind.MAP;
+        boolean toMap = reader.kind() == StoredType.Kind.MAP;
         StoredType object = toMap ? writer : reader;
         List<StoredType> types = toMap ? read : written;
         int key = (toMap ? reader : writer).elements().getFirst();
         if (!formats(types, key).contains(Format.STRING)) {
             return false;
         }
-        for (Part part : object.parts().values()) {
+        for (StoredType.Part part : object.parts().values()) {
             add(
                     object.name() + "." + part.name(),
                     toMap ? part.type() : element(writer),
                     toMap ? element(reader) : part.type());
         }
-        return types.get(key).kind() != Kind.JSON && !isText(types.get(key));
+        return types.get(key).kind() != StoredType.Kind.JSON && !isText(types.get(key));
     }
 
     private static boolean converts(StoredType writer, StoredType reader) {
@@ -142,7 +141,7 @@ final class Misreadings {
             // The text is kept, or refused. Only Locale accepts any text and drops what it does not understand.
             return isText(writer) || isText(reader) || writer.name().equals(reader.name());
         }
-        if (writer.kind() != Kind.SCALAR || reader.kind() != Kind.SCALAR) {
+        if (writer.kind() != StoredType.Kind.SCALAR || reader.kind() != StoredType.Kind.SCALAR) {
             return false;
         }
         return family(writer).equals(family(reader)) || (is(writer, "Date") && is(reader, "Instant"));
@@ -181,13 +180,14 @@ final class Misreadings {
 
     /** A snapshot may hold a collection in a map, and a map in an array; see {@link CollectionForms}. */
     private boolean fitsWithForm(StoredType writer, StoredType reader) {
-        if ((writer.kind() == Kind.LIST || writer.kind() == Kind.SET) && reader.kind() == Kind.MAP) {
+        if ((writer.kind() == StoredType.Kind.LIST || writer.kind() == StoredType.Kind.SET)
+                && reader.kind() == StoredType.Kind.MAP) {
             return formats(read, reader.elements().getFirst()).contains(Format.STRING)
                     && formats(read, element(reader)).contains(Format.ARRAY);
         }
-        return writer.kind() == Kind.MAP
+        return writer.kind() == StoredType.Kind.MAP
                 && isSequence(reader)
-                && read.get(element(reader)).kind() == Kind.JSON;
+                && read.get(element(reader)).kind() == StoredType.Kind.JSON;
     }
 
     /** Returns the possible formats of each element of a tuple, or those of all elements of a sequence. */
@@ -195,7 +195,7 @@ final class Misreadings {
         if (isSequence(type)) {
             return List.of(formats(types, element(type)));
         }
-        if (type.kind() == Kind.SEALED) {
+        if (type.kind() == StoredType.Kind.SEALED) {
             Set<Format> bodies = EnumSet.noneOf(Format.class);
             type.parts().values().forEach(variant -> bodies.addAll(formats(types, variant.type())));
             return List.of(Set.of(Format.STRING), bodies);
@@ -249,10 +249,10 @@ final class Misreadings {
     }
 
     private static boolean isText(StoredType type) {
-        return type.kind() == Kind.ENUM || is(type, "String");
+        return type.kind() == StoredType.Kind.ENUM || is(type, "String");
     }
 
     private static boolean is(StoredType type, String scalar) {
-        return type.kind() == Kind.SCALAR && type.name().equals(scalar);
+        return type.kind() == StoredType.Kind.SCALAR && type.name().equals(scalar);
     }
 }

@@ -1,7 +1,5 @@
 package io.muster.codec;
 
-import io.muster.codec.StoredType.Kind;
-import io.muster.codec.StoredType.Part;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -105,16 +103,16 @@ public final class StoredTypes {
         List<StoredType> types = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             String kindName = in.string();
-            Kind kind = Stream.of(Kind.values())
+            StoredType.Kind kind = Stream.of(StoredType.Kind.values())
                     .filter(known -> known.name().equals(kindName))
                     .findFirst()
-                    .orElse(Kind.OPAQUE);
+                    .orElse(StoredType.Kind.OPAQUE);
             StoredType type = new StoredType(kind, in.string(), readPositions(in, count), new TreeMap<>());
             if (type.elements().size() < kind.elements) {
                 throw in.malformed("the element types of a " + kind + " are missing");
             }
             for (int left = in.integer(0, bytes.length); left > 0; left--) {
-                type.parts().put(in.string(), new Part(in.string(), in.integer(0, count - 1)));
+                type.parts().put(in.string(), new StoredType.Part(in.string(), in.integer(0, count - 1)));
             }
             types.add(type);
         }
@@ -151,22 +149,26 @@ public final class StoredTypes {
                 case SumShape sum -> sealed(sum);
                 case OptionalShape<?> optional -> visit(optional.inner());
                 case AtomicShape atomic -> visit(atomic.inner());
-                case EnumShape<?> constants -> add(Kind.ENUM, constants.type().getSimpleName());
-                case ArrayShape array -> add(Kind.ARRAY, array.element().getSimpleName() + "[]", array.inner());
+                case EnumShape<?> constants ->
+                    add(StoredType.Kind.ENUM, constants.type().getSimpleName());
+                case ArrayShape array ->
+                    add(StoredType.Kind.ARRAY, array.element().getSimpleName() + "[]", array.inner());
                 case CollectionShape collection ->
                     add(
-                            Set.class.isAssignableFrom(collection.declared()) ? Kind.SET : Kind.LIST,
+                            Set.class.isAssignableFrom(collection.declared())
+                                    ? StoredType.Kind.SET
+                                    : StoredType.Kind.LIST,
                             collection.declared().getSimpleName(),
                             collection.inner());
-                case MapShape map -> add(Kind.MAP, map.declared().getSimpleName(), map.key(), map.inner());
-                case Scalar<?> scalar -> add(Kind.SCALAR, Scalars.nameOf(scalar));
-                case JsonLikeShape any -> add(Kind.JSON, "Object");
-                case JsonShape json -> add(Kind.JSON, "JSON");
-                default -> add(Kind.OPAQUE, "");
+                case MapShape map -> add(StoredType.Kind.MAP, map.declared().getSimpleName(), map.key(), map.inner());
+                case Scalar<?> scalar -> add(StoredType.Kind.SCALAR, Scalars.nameOf(scalar));
+                case JsonLikeShape any -> add(StoredType.Kind.JSON, "Object");
+                case JsonShape json -> add(StoredType.Kind.JSON, "JSON");
+                default -> add(StoredType.Kind.OPAQUE, "");
             };
         }
 
-        private int add(Kind kind, String name, Shape<?>... elements) {
+        private int add(StoredType.Kind kind, String name, Shape<?>... elements) {
             List<Integer> positions = Stream.of(elements).map(this::visit).toList();
             return others.computeIfAbsent(new StoredType(kind, name, positions, new TreeMap<>()), type -> {
                 types.add(type);
@@ -179,17 +181,17 @@ public final class StoredTypes {
             for (int i = 0; i < members.count(); i++) {
                 parts.put(members.member(i).names(), members.member(i).shape());
             }
-            return addClass(shape, Kind.OBJECT, members.owner(), parts);
+            return addClass(shape, StoredType.Kind.OBJECT, members.owner(), parts);
         }
 
         private int sealed(SumShape sum) {
             Map<Names, Shape<?>> parts = new HashMap<>();
             sum.variants().forEach((type, shape) -> parts.put(Names.of(type), shape));
-            return addClass(sum, Kind.SEALED, sum.name(), parts);
+            return addClass(sum, StoredType.Kind.SEALED, sum.name(), parts);
         }
 
         /** Visits the parts after the position of the class is known, because they may refer to it. */
-        private int addClass(Shape<?> shape, Kind kind, String name, Map<Names, Shape<?>> parts) {
+        private int addClass(Shape<?> shape, StoredType.Kind kind, String name, Map<Names, Shape<?>> parts) {
             StoredType type = new StoredType(kind, name, List.of(), new TreeMap<>());
             int position = types.size();
             types.add(type);
@@ -197,7 +199,7 @@ public final class StoredTypes {
             SortedMap<Names, Shape<?>> sorted = new TreeMap<>(Comparator.comparing(Names::current));
             sorted.putAll(parts);
             sorted.forEach((names, partShape) -> {
-                Part part = new Part(names.current(), visit(partShape));
+                StoredType.Part part = new StoredType.Part(names.current(), visit(partShape));
                 names.accepted().forEach(accepted -> type.parts().put(accepted, part));
             });
             return position;

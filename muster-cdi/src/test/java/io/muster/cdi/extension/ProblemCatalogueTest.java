@@ -217,7 +217,9 @@ class ProblemCatalogueTest {
     @ParameterizedTest
     @MethodSource({"classMistakes", "methodMistakes", "replicatedMethodMistakes", "stateMistakes"})
     void mistakeIsFoundAndNothingElse(Case mistake) {
-        List<String> found = problems(Map.of(), mistake.classes().toArray(Class<?>[]::new));
+        // Releases add warnings about standbys, and let a migration run.
+        List<String> found =
+                problems(Map.of("muster.release", "off"), mistake.classes().toArray(Class<?>[]::new));
         assertEquals(1, found.size(), () -> String.join("\n", found));
         assertTrue(found.get(0).startsWith(mistake.start()), () -> found.get(0));
     }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file with the {@link CodeOutline}s of the builds that have written this node's data, by group and release.
+ * The file with the code outlines of the builds that have written this node's data, by group and release.
  * Thread-safe.
  *
  * <pre>
