@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes three processes with 300,000 accounts from the last release of Muster through five releases of their
- * application, by rolling restarts under load. A call on a node that is ready must succeed.
+ * Takes three processes with 300,000 accounts through upgrades of Muster and releases of their application, by rolling
+ * restarts under load. A call on a node that is ready must succeed.
  */
 @Tag("deep")
 class DeploymentIT {
@@ -58,11 +58,40 @@ class DeploymentIT {
     private final AtomicLong longestCall = new AtomicLong();
     private volatile boolean loading = true;
 
+    private interface Deployments {
+        void run() throws IOException;
+    }
+
     @Test
-    void noReleaseChangesAnAcknowledgedWrite() throws Exception {
-        Path old = BankBuilds.jar(BankBuilds.WITHOUT_KEY, directory.resolve("old"), ReleasedExample.jar("674c547d"));
+    void aClusterWithoutTheKeyKeepsItsModeUntilTheKeyIsDeployed() throws Exception {
+        run(onLastRelease(BankBuilds.WITHOUT_KEY), () -> {
+            rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
+            cluster.nodes().forEach(node -> assertFalse(node.printed().contains("opened at index"), node.id()));
+            rollOut("key turned on", BankBuilds.WITH_KEY, () -> {}, () -> {});
+            changeRule();
+        });
+    }
+
+    @Test
+    void aClusterWithTheKeyKeepsItsReleases() throws Exception {
+        run(onLastRelease(BankBuilds.WITH_KEY), () -> {
+            rollOut("Muster upgraded", BankBuilds.WITH_KEY, () -> {}, () -> {});
+            changeRule();
+        });
+    }
+
+    @Test
+    void noReleaseOfANewClusterChangesAnAcknowledgedWrite() throws Exception {
+        run(jar(BankBuilds.WITHOUT_KEY), this::deployAll);
+    }
+
+    private Path onLastRelease(int build) throws Exception {
+        return BankBuilds.jar(build, directory.resolve("old"), ReleasedExample.jar("4539715e"));
+    }
+
+    private void run(Path firstBuild, Deployments deployments) throws IOException {
         for (String id : List.of("n1", "n2", "n3")) {
-            install(id, old);
+            install(id, firstBuild);
         }
         List<String> command = ProcessCluster.javaJar(directory.resolve("{id}.jar"), "-Xmx768m", "-Xms768m");
         try (ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command);
@@ -74,7 +103,7 @@ class DeploymentIT {
                     int first = caller;
                     callers.add(CompletableFuture.runAsync(() -> depositUntilStopped(first), threads));
                 }
-                deployAll();
+                deployments.run();
                 loading = false;
                 callers.forEach(CompletableFuture::join);
                 checkState();
@@ -100,9 +129,7 @@ class DeploymentIT {
     private void deployAll() throws IOException {
         NodeProcess first = cluster.node("n3");
         NodeProcess last = cluster.node("n1");
-        rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
-        rollOut("key turned on", BankBuilds.WITH_KEY, () -> {}, () -> {});
-        rollOut("changed rule", BankBuilds.CHANGED_RULE, () -> assertFee(0, first), () -> assertFee(1, last));
+        changeRule();
         rollOut(
                 "new component",
                 BankBuilds.NEW_COMPONENT,
@@ -116,6 +143,18 @@ class DeploymentIT {
         rollOut("migration", BankBuilds.MIGRATION, () -> {}, () -> {});
         tryRollbackAcrossTheMigration(first);
         rollOut("rollback", BankBuilds.RULE_TAKEN_BACK, () -> assertFee(1, first), () -> assertFee(0, last));
+        for (NodeProcess node : cluster.nodes()) {
+            assertEquals(
+                    "eu", node.http().get("/bank/" + (ACCOUNTS - 1) + "/region").body());
+        }
+    }
+
+    private void changeRule() throws IOException {
+        rollOut(
+                "changed rule",
+                BankBuilds.CHANGED_RULE,
+                () -> assertFee(0, cluster.node("n3")),
+                () -> assertFee(1, cluster.node("n1")));
     }
 
     private Path jar(int build) throws IOException {
@@ -238,8 +277,6 @@ class DeploymentIT {
                 + balances.values().stream().mapToLong(Long::longValue).sum();
         for (NodeProcess node : cluster.nodes()) {
             assertEquals(totals, node.http().get("/bank/totals").body());
-            assertEquals(
-                    "eu", node.http().get("/bank/" + (ACCOUNTS - 1) + "/region").body());
             assertEquals(
                     "card " + BATCH, node.http().get("/bank/" + BATCH + "/card").body());
         }

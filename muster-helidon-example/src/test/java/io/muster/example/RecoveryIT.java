@@ -51,7 +51,7 @@ class RecoveryIT {
 
     @Test
     void aReplicaWith300MegabytesRepairsItselfWhileWritesContinue() throws Exception {
-        run(ProcessCluster.javaJar(jar("archive", CURRENT), "-Xmx1g", "-Dmuster.write.timeout=20s"), threads -> {
+        run(ProcessCluster.javaJar(jar("archive", CURRENT), "-Xmx1g"), threads -> {
             NodeProcess leader = cluster.leader();
             NodeProcess wrong = cluster.nodes().stream()
                     .filter(node -> !node.equals(leader))
