@@ -259,6 +259,11 @@ public final class ReleaseTracker {
     }
 
     private StateTakeover.Outcome loadBase(Switch pending) {
+        // A new cluster has nothing to take over, and its application should not see a restore.
+        boolean unused = replica && base == null && standIn == null && pending.lastCommand() == 0;
+        if (unused && takeover().holdsAlready(ChunkBuffer.read(chunks, onProgress))) {
+            return new StateTakeover.Outcome(state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
+        }
         if (ledger.preparation() != null && copy == null) {
             loadCopy();
         }

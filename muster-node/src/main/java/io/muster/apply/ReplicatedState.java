@@ -161,7 +161,7 @@ public final class ReplicatedState {
         duplicates = base.duplicates;
         appliedBulk = base.appliedBulk;
         fingerprint = Fingerprint.then(base.fingerprint, ended.seal());
-        resumeAfter(base.applied, recovery);
+        resumeAfter(Math.min(base.applied, ended.seal()), recovery);
         advance(ended.millis());
     }
 

@@ -5,9 +5,11 @@ import io.muster.codec.Baseline;
 import io.muster.release.LocalRelease;
 import io.muster.release.Switch;
 import io.muster.release.Trial;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -15,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads the states of other releases into the handler of one {@link ReplicatedState}. Confined to its caller. */
 record StateTakeover(ReplicatedState state, LocalRelease release) {
-    /** The time in which a byte gets through the log to a new node, as measured between processes on one machine. */
+    /** The assumed time in which a byte gets through the log to a new node, which a trial cannot measure. */
     private static final long NANOS_PER_BYTE = 15;
 
     /** Another release's state in this node's handler. The deduplication tables are null if loading failed. */
@@ -43,6 +45,17 @@ record StateTakeover(ReplicatedState state, LocalRelease release) {
             return new Copy(loaded[0], losses);
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;
+        }
+    }
+
+    /** Returns whether loading a base would leave the state of this replica as it is. */
+    boolean holdsAlready(InputStream base) {
+        try {
+            ByteArrayOutputStream own = new ByteArrayOutputStream();
+            state.save(own);
+            return release.code().migration() == null && Arrays.equals(own.toByteArray(), base.readAllBytes());
+        } catch (IOException | RuntimeException e) {
+            return false;
         }
     }
 

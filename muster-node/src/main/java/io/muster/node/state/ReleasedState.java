@@ -62,6 +62,8 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     // Whether the state holds more than the snapshot with which this process started.
     private boolean advanced;
     private @Nullable SnapshotMark atSeal;
+    // Whether the last switch has begun with the initial state and leaves it as it is, so subscribers miss nothing.
+    private boolean sealedUnused;
     private long opened;
     private long missedAt;
     private boolean missed;
@@ -146,7 +148,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         tracker().reportProgressTo(onProgress);
         long before = opened;
         Applied[] results = super.apply(entries, onProgress);
-        if (opened != before) {
+        if (opened != before && !(before == 0 && sealedUnused && tracker().isReplica())) {
             notices().reset(applied());
         }
         return results;
@@ -169,6 +171,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
             atSeal = null;
         } else if (pending.seal() == lastIndex()) {
             atSeal = super.mark();
+            sealedUnused = pending.lastCommand() == 0 && release.code().migration() == null;
         }
         ReleaseLedger.Announcement own = ledger.announcements().get(self);
         announced |= own != null && own.incarnation() == incarnation;

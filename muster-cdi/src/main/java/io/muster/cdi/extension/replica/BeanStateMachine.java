@@ -313,8 +313,11 @@ public final class BeanStateMachine
         if (tainted != null) {
             throw new IllegalStateException(tainted + ". Restart this node");
         }
+        boolean unused = state.isUnused();
         state.load(from);
-        events.loaded();
+        if (!unused || !state.isUnused()) {
+            events.loaded();
+        }
     }
 
     @Override

@@ -76,6 +76,11 @@ final class GroupState {
         applied.putIfAbsent(number, command);
     }
 
+    /** Returns whether no write has been applied. */
+    boolean isUnused() {
+        return applied.isEmpty();
+    }
+
     boolean hasApplied(int number) {
         return applied.containsKey(number);
     }
