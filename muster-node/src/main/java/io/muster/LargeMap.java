@@ -1,6 +1,5 @@
 package io.muster;
 
-import io.muster.raft.Entry;
 import java.lang.ref.WeakReference;
 import java.util.AbstractMap;
 import java.util.AbstractSet;

@@ -91,7 +91,7 @@ public final class MapBaseline implements Baseline {
      */
     public static Baseline.Copy load(InputStream from, Map<String, LiveState> states) {
         Unpacker in = new Unpacker(from);
-        Map<LiveState, BitSet> filled = new IdentityHashMap<>();
+        IdentityHashMap<LiveState, BitSet> filled = new IdentityHashMap<>();
         while (!in.nil()) {
             String name = in.string();
             LiveState state = states.get(name);

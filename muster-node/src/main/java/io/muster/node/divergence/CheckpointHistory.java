@@ -6,6 +6,7 @@ import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -258,7 +259,7 @@ final class CheckpointHistory {
     }
 
     /** Drops the oldest of too many checkpoints. The latest with a digest stays, because a peer's may arrive late. */
-    static <T> void evict(TreeMap<Long, T> byIndex, Function<T, Checkpoint> checkpoint) {
+    static <T> void evict(NavigableMap<Long, T> byIndex, Function<T, Checkpoint> checkpoint) {
         if (byIndex.size() > KEPT) {
             long oldest = byIndex.firstKey();
             boolean stays = byIndex.entrySet().stream()
