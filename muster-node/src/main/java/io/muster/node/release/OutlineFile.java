@@ -34,7 +34,7 @@ public final class OutlineFile {
     static final long LAST_BUILD = 0;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
-    private static final String NAME = "outlines";
+    private static final String NAME = "code-outlines";
     private static final int BYTES_MAX = 64 << 20;
     private static final int OUTLINES_MAX = 8;
 

@@ -16,7 +16,7 @@ public final class DevelopmentData {
 
     /** The directory may hold the files of other programs, and the lock must stay where it is. */
     private static final Pattern OWN = Pattern.compile("log|snap|kept|blobs-.*\\.mv|replay--?\\d+"
-            + "|(node\\.(id|diary)|(placement|definitions)\\.state|builds|outlines|promises)(\\.tmp)?");
+            + "|(node\\.(id|diary)|(placement|definitions)\\.state|builds|code-outlines|promises)(\\.tmp)?");
 
     private DevelopmentData() {}
 
