@@ -160,9 +160,11 @@ public final class Builds {
         // A record cannot be withdrawn, so a node that may lack an earlier one leaves it to a later write.
         if (caughtUp && place.recordedAt != revision) {
             if (history.addTypes(place.definition(), now.since())) {
-                defined.accumulateAndGet(history.revision(), Math::max);
                 now.driver().wake();
-                announce();
+                if (now.node().config().client()) {
+                    // One attempt only, because a client that is cut off can still write to the outbox.
+                    Waits.doneUninterruptibly(now.node().host(), exchangeWithAll(now), ASK);
+                }
             }
             place.recordedAt = revision;
         }
@@ -226,10 +228,13 @@ public final class Builds {
     /** Sends the history to all members, and returns whether one has taken it. That member tells the others. */
     private boolean tellMembers(Started now) throws InterruptedException {
         long revision = history.revision();
-        CompletableFuture<?>[] answers =
-                others(now.node()).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new);
-        Waits.done(now.node().host(), CompletableFuture.allOf(answers), ASK);
+        Waits.done(now.node().host(), exchangeWithAll(now), ASK);
         return announced.get() >= revision;
+    }
+
+    private CompletableFuture<Void> exchangeWithAll(Started now) {
+        return CompletableFuture.allOf(
+                others(now.node()).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new));
     }
 
     /** Returns whether this node has what some work needs. */
