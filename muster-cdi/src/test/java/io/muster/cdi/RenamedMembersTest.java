@@ -64,7 +64,12 @@ class RenamedMembersTest {
     @ValueSource(ints = {10, 10_000})
     void aRenameIsRefusedUntilItIsDeclared(int snapshotEntries, @TempDir Path directory) {
         Map<String, String> config = Map.of(
-                "muster.data.dir", directory.toString(), "muster.snapshot.entries", String.valueOf(snapshotEntries));
+                "muster.release",
+                "off",
+                "muster.data.dir",
+                directory.toString(),
+                "muster.snapshot.entries",
+                String.valueOf(snapshotEntries));
         try (Container container = Container.with(config, Original.class)) {
             for (int i = 0; i < 50; i++) {
                 container.get(Original.class).post(new Original.Post("k" + i, 2));

@@ -8,7 +8,6 @@ import io.muster.codec.Baseline;
 import io.muster.codec.LiveState;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
-import io.muster.codec.MapBaseline;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
@@ -82,12 +81,12 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, Mach
 
     @Override
     public @Nullable Baseline baseline() {
-        return MapBaseline.of(fields());
+        return Baseline.of(fields());
     }
 
     @Override
     public Baseline.Copy loadBaseline(InputStream in) {
-        return MapBaseline.load(in, fields());
+        return Baseline.load(in, fields());
     }
 
     private SortedMap<String, LiveState> fields() {

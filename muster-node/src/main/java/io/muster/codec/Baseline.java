@@ -2,6 +2,10 @@ package io.muster.codec;
 
 import io.muster.spi.StateWriter;
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The large parts of a state at one moment. A switch between releases copies them while writes continue, and pauses
@@ -20,6 +24,16 @@ public interface Baseline extends StateWriter, AutoCloseable {
     interface Copy {
         /** Loads a state, which may have been saved with {@link Baseline#saveChanges}. */
         void loadChanges(Action load) throws IOException;
+    }
+
+    /** Freezes the large maps of states that have the given names, or returns null if there are none. */
+    static @Nullable Baseline of(SortedMap<String, LiveState> states) {
+        return MapBaseline.of(states);
+    }
+
+    /** Loads the output of {@link #write} into the states that have its names. It reports the rest as lost. */
+    static Copy load(InputStream from, Map<String, LiveState> states) {
+        return MapBaseline.load(from, states);
     }
 
     /** Saves the state so that it holds only the changes to this baseline, as far as they are known. */

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.lang.reflect.Constructor;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -219,5 +220,11 @@ public final class FailureCodec {
     private @Nullable FailureType typeOf(Throwable thrown) {
         FailureType type = registry.get(thrown.getClass().getName());
         return type != null && type.type() == thrown.getClass() ? type : null;
+    }
+
+    /** Creates an exception with a constructor that it inherits, and without running those of its subclasses. */
+    public static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
+            throws ReflectiveOperationException {
+        return FailureCopy.construct(type, inherited, arguments);
     }
 }

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * creates objects, without running the constructors of its subclasses. The JDK exports the factory for this from the
  * module {@code jdk.unsupported}; it is found by reflection, because a custom runtime image may lack that module.
  */
-public final class FailureCopy {
+final class FailureCopy {
     private FailureCopy() {}
 
     /**
      * Creates an exception of {@code type} by running only {@code inherited}, a constructor of a superclass. Fields
      * declared below that superclass are not initialized.
      */
-    public static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
+    static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
             throws ReflectiveOperationException {
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
         Constructor<?> constructor =

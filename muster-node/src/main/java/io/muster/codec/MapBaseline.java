@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the thread that modifies the states, except for {@link #write}.
  */
-public final class MapBaseline implements Baseline {
+final class MapBaseline implements Baseline {
     private final List<Part> parts = new ArrayList<>();
 
     /** The large maps of one state by the indexes of their fields, and what encodes the frozen maps. */
@@ -33,7 +33,7 @@ public final class MapBaseline implements Baseline {
     private MapBaseline() {}
 
     /** Freezes the large maps of states that have the given names, or returns null if there are none. */
-    public static @Nullable MapBaseline of(SortedMap<String, LiveState> states) {
+    static @Nullable MapBaseline of(SortedMap<String, LiveState> states) {
         MapBaseline baseline = new MapBaseline();
         states.forEach(baseline::add);
         return baseline.parts.isEmpty() ? null : baseline;
@@ -89,7 +89,7 @@ public final class MapBaseline implements Baseline {
     /**
      * Loads the output of {@link #write} into the states that have its names. It reports the rest as lost.
      */
-    public static Baseline.Copy load(InputStream from, Map<String, LiveState> states) {
+    static Baseline.Copy load(InputStream from, Map<String, LiveState> states) {
         Unpacker in = new Unpacker(from);
         IdentityHashMap<LiveState, BitSet> filled = new IdentityHashMap<>();
         while (!in.nil()) {

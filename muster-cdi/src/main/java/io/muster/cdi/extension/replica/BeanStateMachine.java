@@ -13,7 +13,6 @@ import io.muster.codec.Excerpt;
 import io.muster.codec.Frozen;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
-import io.muster.codec.MapBaseline;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.ObjectState;
 import io.muster.codec.Packer;
@@ -385,12 +384,12 @@ public final class BeanStateMachine
 
         @Override
         public @Nullable Baseline baseline() {
-            return MapBaseline.of(state.plainStates());
+            return Baseline.of(state.plainStates());
         }
 
         @Override
         public Baseline.Copy loadBaseline(InputStream in) {
-            return MapBaseline.load(in, state.plainStates());
+            return Baseline.load(in, state.plainStates());
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.codec.Codecs;
-import io.muster.codec.FailureCopy;
+import io.muster.codec.FailureCodec;
 import io.muster.codec.TypeCodec;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -76,7 +76,7 @@ final class ThrownExceptions {
 
     private Throwable withFields(Throwable thrown, @Nullable String message) throws ReflectiveOperationException {
         Throwable copy =
-                FailureCopy.construct(thrown.getClass(), Throwable.class.getConstructor(String.class), message);
+                FailureCodec.construct(thrown.getClass(), Throwable.class.getConstructor(String.class), message);
         for (Class<?> at = thrown.getClass(); at != null && at != Throwable.class; at = at.getSuperclass()) {
             for (Field field : at.getDeclaredFields()) {
                 if (!Modifier.isStatic(field.getModifiers())) {

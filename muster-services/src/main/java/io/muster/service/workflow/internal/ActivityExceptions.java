@@ -3,7 +3,6 @@ package io.muster.service.workflow.internal;
 import io.muster.bytecode.Classes;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
-import io.muster.codec.FailureCopy;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Bytes;
@@ -122,13 +121,13 @@ final class ActivityExceptions {
                     && !(copy instanceof SQLException sql && fields.sqlState().equals(sql.getSQLState()));
             if (stateLost && SQLException.class.isAssignableFrom(type)) {
                 var constructor = SQLException.class.getConstructor(String.class, String.class, int.class);
-                return (Exception) FailureCopy.construct(
+                return (Exception) FailureCodec.construct(
                         type, constructor, fault.message(), fields.sqlState(), fields.errorCode());
             }
             return copy != null
                     ? copy
                     : (Exception)
-                            FailureCopy.construct(type, Throwable.class.getConstructor(String.class), fault.message());
+                            FailureCodec.construct(type, Throwable.class.getConstructor(String.class), fault.message());
         } catch (ReflectiveOperationException | RuntimeException notOnThisRuntime) {
             return copy;
         }
