@@ -249,9 +249,10 @@ class DiskScenarioTest {
         SimNode follower = cluster.otherThan(leader);
         cluster.run(3_000);
         DiskDamage damage = follower.disk().damage();
-        String segment = damage.files().getLast().equals("node.id")
-                ? damage.files().get(damage.files().size() - 2)
-                : damage.files().getLast();
+        String segment = damage.files().stream()
+                .filter(name -> name.endsWith(".seg"))
+                .reduce((first, second) -> second)
+                .orElseThrow();
         follower.disk().faults().misdirectNextWrite(segment, damage.size(segment) - 4_096);
         long before = follower.view(0).journal().durable().last();
         caller.write(leader, 0);
