@@ -68,6 +68,10 @@ class ScalingTest {
     private static void grow(PlacedCluster cluster, List<String> ids) {
         ids.forEach(cluster.sim::restart);
         awaitVoters(cluster, cluster.running());
+        // A node is ready once it reaches the leaders, which can be before a follower has connected to it.
+        cluster.sim.runUntil("contact between all nodes", Duration.ofSeconds(5), () -> cluster.running().stream()
+                .flatMap(id -> cluster.sim.node(id).glance(MAIN).members().stream())
+                .noneMatch(member -> member.state() == Member.State.UNREACHABLE));
     }
 
     private static void signal(PlacedCluster cluster, List<String> ids) {
