@@ -255,6 +255,33 @@ groups:
           summary: "Executions are parked. Run 'muster status' for the cause."
           remedy: problems.md#parked-work
 
+      - alert: MusterStuckWork
+        expr: max by (job) (muster_problems{kind="stuck-work"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Work is due and makes no progress. Run 'muster status' for the cause."
+          remedy: problems.md#stuck-work
+
+      - alert: MusterFailureDropped
+        expr: max by (job) (muster_problems{kind="failure-dropped"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Failed work was removed without a repair. Run 'muster status' for the cause."
+          remedy: problems.md#failure-dropped
+
+      - alert: MusterCompensationSkipped
+        expr: max by (job) (muster_problems{kind="compensation-skipped"}) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A cancelled workflow has left effects behind. Run 'muster status' for the cause."
+          remedy: problems.md#compensation-skipped
+
       - alert: MusterFailedWork
         expr: max by (job) (muster_problems{kind="failed-work"}) > 0
         for: 15m

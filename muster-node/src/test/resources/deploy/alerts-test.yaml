@@ -61,6 +61,12 @@ tests:
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="failed-work"}'
         values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="stuck-work"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="failure-dropped"}'
+        values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="compensation-skipped"}'
+        values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="entity-dead-letters"}'
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="outbox-dead-letters"}'
@@ -108,6 +114,9 @@ tests:
           - {labels: '{alertname="MusterCredentialsExpiring"}', value: 1}
           - {labels: '{alertname="MusterParkedWork"}', value: 1}
           - {labels: '{alertname="MusterFailedWork"}', value: 1}
+          - {labels: '{alertname="MusterStuckWork"}', value: 1}
+          - {labels: '{alertname="MusterFailureDropped"}', value: 1}
+          - {labels: '{alertname="MusterCompensationSkipped"}', value: 1}
           - {labels: '{alertname="MusterEntityDeadLetters"}', value: 1}
           - {labels: '{alertname="MusterOutboxDeadLetters"}', value: 1}
           - {labels: '{alertname="MusterNodeWarning"}', value: 1}
@@ -156,6 +165,12 @@ tests:
       - series: 'muster_problems{job="stock",instance="n1",kind="parked-work"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="failed-work"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="stuck-work"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="failure-dropped"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="compensation-skipped"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="entity-dead-letters"}'
         values: 0x30

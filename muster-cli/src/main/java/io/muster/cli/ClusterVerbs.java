@@ -6,11 +6,13 @@ import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.WorkCounts;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.management.ManagementClient;
 import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.ManagementException;
 import io.muster.service.management.NodeInfo;
+import io.muster.service.management.internal.WorkTrend;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -20,6 +22,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,17 +41,32 @@ class ClusterVerbs extends OfflineVerbs {
 
     @Command(
             name = "status",
-            description = "Shows a node, the cluster's problems and the groups; exits with 5 if the node is not ready.")
-    int status() {
+            description =
+                    "Shows the problems, the work, the nodes and the groups; exits with 5 if the node is not ready.")
+    int status(
+            @Option(names = "--fail-on-problems", description = "Also exits with 5 if there is a problem.")
+                    boolean strict) {
         NodeInfo node = client().node();
         List<Problem> problems = problems();
         Map<String, @Nullable Object> fields = Json.fields(node);
         fields.put("failuresTolerated", node.failuresTolerated());
         fields.put("problems", problems);
+        Optional<WorkCounts> work = ifOffered(() ->
+                        client().unwrap(OperationSender.class).list(WorkTrend.Sample.class, Operation.WORK.with()))
+                .reversed()
+                .stream()
+                .findFirst()
+                .map(WorkTrend.Sample::counts);
+        work.ifPresent(counts -> fields.put("work", counts));
         output.either(fields, () -> {
+            problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
+            work.ifPresent(counts -> output.line("work: " + counts.summary()));
             output.done("node " + node.nodeId() + " of cluster " + node.clusterName()
                     + node.reason().map(reason -> " is not ready: " + reason).orElse(" is ready"));
 
+            output.line("further node failures that the cluster can take: " + node.failuresTolerated());
+            ifOffered(() -> client().releaseOperations().status())
+                    .forEach(status -> output.line(ReleaseVerbs.summary(status)));
             output.table(
                     node.groups(),
                     "group",
@@ -58,16 +76,13 @@ class ClusterVerbs extends OfflineVerbs {
                     "commit=commitIndex",
                     "applied=appliedIndex",
                     "snapshot=snapshotIndex");
-            output.line("further node failures that the cluster can take: " + node.failuresTolerated());
-            ifOffered(() -> client().releaseOperations().status())
-                    .forEach(status -> output.line(ReleaseVerbs.summary(status)));
-            problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
+
             node.groups().stream()
                     .flatMap(group -> Stream.ofNullable(group.warning()))
                     .distinct()
                     .forEach(output::note);
         });
-        return node.reason().isEmpty() ? 0 : MusterCli.UNHEALTHY;
+        return node.reason().isEmpty() && (!strict || problems.isEmpty()) ? 0 : MusterCli.UNHEALTHY;
     }
 
     List<Problem> problems() {

@@ -1,10 +1,16 @@
 package io.muster.cli;
 
+import io.muster.service.entity.SavedState;
+import io.muster.service.entity.internal.EntityInspection;
+import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.operations.OperationSender;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The verb {@code entities}. */
-@Command(name = "entities", description = "Lists the largest saved states of entities, or deletes one.")
+@Command(name = "entities", description = "Lists the saved states of entities, shows one, or deletes one.")
 final class EntityVerbs implements Runnable {
     private final CommonOptions cli;
 
@@ -14,12 +20,34 @@ final class EntityVerbs implements Runnable {
     @Option(names = "--limit", paramLabel = "N", description = "Lists this many states, by default 20.")
     int limit = 20;
 
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "Lists the entities of this type by id, not the largest.")
+    String type = "";
+
+    @Option(names = "--after", paramLabel = "ID", description = "With --type, begins after this id.")
+    String after = "";
+
     EntityVerbs(CommonOptions cli) {
         this.cli = cli;
     }
 
     @Override
     public void run() {
-        cli.output.table(cli.client().largestStates(shard, limit), "type", "entity=entityId", "shard", "bytes");
+        List<SavedState> states = type.isEmpty()
+                ? cli.client().largestStates(shard, limit)
+                : cli.client()
+                        .unwrap(OperationSender.class)
+                        .list(SavedState.class, Operation.ENTITIES_LIST.with(type, after, limit));
+        cli.output.table(states, "type", "entity=entityId", "shard", "bytes");
+    }
+
+    @Command(name = "state", description = "Prints the saved state of an entity, as JSON.")
+    void state(@Parameters(paramLabel = "TYPE") String ofType, @Parameters(paramLabel = "ID") String id) {
+        cli.output.json(cli.client()
+                .unwrap(OperationSender.class)
+                .value(EntityInspection.Shown.class, Operation.ENTITIES_STATE.with(ofType, id))
+                .json());
     }
 }

@@ -8,7 +8,8 @@ package io.muster.apply;
  * @param sequences results per session; the oldest are evicted
  * @param sessionBytes bytes of results per session; the oldest are evicted
  * @param resultBytes bytes of results of all sessions; the session that expires first is evicted
- * @param keyBytes bytes of idempotency keys and their results; the oldest are evicted
+ * @param keyBytes bytes of idempotency keys and their results; the oldest are evicted, unless the leader lets the
+ *     table grow
  */
 public record ApplyLimits(int sessions, int sequences, long sessionBytes, long resultBytes, long keyBytes) {
     /**

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *  0  8  leader time, ms since 1970              0  8  leader time, ms since 1970
  *  8  1  version, 1                              8  1  version, 1
  *  9  1  flags, bit 0: with a key, 1: bulk       9  1  operation, 1: open
+ *        2: growing, see {@link #markGrowing}
  * 10  8  session, from 1                        10  8  session, from 1
  * 18  8  sequence, from 1                       18  8  idle timeout, ms, from 1
  * 26  8  ack: results below it have arrived     26  8  an index that the client knew to be committed
@@ -68,6 +69,7 @@ public final class Envelope {
     private static final byte CURRENT = 1;
     private static final byte WITH_KEY = 1;
     private static final byte BULK = 2;
+    private static final byte GROWS = 4;
     private static final byte OPEN = 1;
     private static final byte RELEASE = 2;
     private static final byte VOID = 3;
@@ -103,6 +105,7 @@ public final class Envelope {
      * @param key idempotency key, null for none
      * @param bytes the command itself
      * @param bulk whether the bytes hold several commands
+     * @param grows whether the key may take the table beyond {@link ApplyLimits#keyBytes()}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Command(
@@ -111,7 +114,8 @@ public final class Envelope {
             long ackBelow,
             @Nullable Key key,
             byte[] bytes,
-            boolean bulk) {
+            boolean bulk,
+            boolean grows) {
         List<byte[]> commands() {
             return bulk ? BulkFormat.commands(bytes) : List.of(bytes);
         }
@@ -303,14 +307,19 @@ public final class Envelope {
         CommandId id = id(in);
         byte flags = in.get(FLAGS);
         long ack = in.getLong(ACK);
-        if ((flags & ~(WITH_KEY | BULK)) != 0 || ack < 0 || ack > id.sequence()) {
+        if ((flags & ~(WITH_KEY | BULK | GROWS)) != 0 || ack < 0 || ack > id.sequence()) {
             throw new MalformedEnvelopeException("flags " + flags + ", ack " + ack + " of " + id);
         }
         in.position(COMMAND);
         Key key = (flags & WITH_KEY) != 0 ? key(in) : null;
         byte[] bytes = new byte[in.remaining()];
         in.get(bytes);
-        return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0);
+        return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0, (flags & GROWS) != 0);
+    }
+
+    /** Lets the key of a COMMAND envelope displace no other by weight. Earlier versions halt at such an entry. */
+    public static void markGrowing(byte[] envelope) {
+        envelope[FLAGS] |= GROWS;
     }
 
     /** Creates the payload of a SESSION log entry that holds a release entry. It has no timestamp yet. */

@@ -90,11 +90,13 @@ public final class IdempotencyKeys {
         return Arrays.equals(row.hash(), hash) ? row.stored() : new Stored(Applied.Kind.KEY_CONFLICT, index, NO_RESULT);
     }
 
-    synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now) {
+    synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows) {
+        // Only an entry that grows can have left the table above its limit.
+        long limit = weight <= weightMax ? weightMax : key.max() == Envelope.Key.NO_EVICTION ? Long.MAX_VALUE : weight;
         remove(key.value());
         long expiresAt = now > Long.MAX_VALUE - key.windowMillis() ? Long.MAX_VALUE : now + key.windowMillis();
         add(new KeyPages.Row(key.value(), hash, expiresAt, stored));
-        while (rows.size() > key.max() || (weight > weightMax && rows.size() > 1)) {
+        while (rows.size() > key.max() || (!grows && weight > limit && rows.size() > 1)) {
             KeyPages.Row oldest = Objects.requireNonNull(rows.first());
             evicted += oldest.expiresAt() > now ? 1 : 0;
             remove(oldest.key());
@@ -138,7 +140,7 @@ public final class IdempotencyKeys {
 
     /** Postpones the expiry of every key by the given time. */
     synchronized void extend(long millis) {
-        List<byte[]> pages = rows.pages();
+        Iterable<byte[]> pages = rows.pages();
         rows = new KeyPages();
         for (byte[] page : pages) {
             for (Unpacker in = new Unpacker(page); !in.isAtEnd(); ) {
@@ -171,7 +173,7 @@ public final class IdempotencyKeys {
      */
     synchronized Consumer<Packer> freeze() {
         int count = rows.size();
-        List<byte[]> pages = rows.pages();
+        Iterable<byte[]> pages = rows.pages();
         return out -> {
             out.integer(count);
             pages.forEach(out::raw);

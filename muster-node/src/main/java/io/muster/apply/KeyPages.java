@@ -3,23 +3,16 @@ package io.muster.apply;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotency keys of a group in the order of their arrival, packed into small arrays in the form of a snapshot.
- * A page is replaced and never changed, so a snapshot can share it. This class is not thread-safe.
+ * This class is not thread-safe.
  */
 final class KeyPages {
-    private static final int PAGE_BYTES = 2048;
-    /** The heap of a page's array header, tree node and number. */
-    private static final int PAGE_OVERHEAD = 84;
 
     private static final int SLOTS_MIN = 16;
-    private static final int PAGE_BITS = 40;
+    private static final int PAGE_BITS = 32;
     private static final long PAGE_MASK = (1L << PAGE_BITS) - 1;
 
     /** An idempotency key with its expiry time, and the hash and result of the command that first used the key. */
@@ -38,16 +31,17 @@ final class KeyPages {
     }
 
     /** Where a row is: its slot, and its range in the slot's page. */
-    private record Place(Row row, int slot, int from, int to) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Place(Row row, int slot, byte[] page, int from, int to) {}
 
-    private final TreeMap<Long, byte[]> pages = new TreeMap<>();
+    private final PageList pages = new PageList();
     /** Clients choose the keys, and must not be able to choose their slots. No result depends on this number. */
     private final long seed = System.identityHashCode(pages);
-    /** A hash table with linear probing. A slot has 24 bits of a key's hash above its page's number, or is 0. */
+    /** A hash table with linear probing. A slot has a key's tag above the low bits of its page's number, or is 0. */
     private long[] slots = new long[SLOTS_MIN];
 
     private int size;
-    private long pageBytes;
+    private @Nullable Row first;
 
     int size() {
         return size;
@@ -55,31 +49,42 @@ final class KeyPages {
 
     /** Returns the heap that the rows take. */
     long bytes() {
-        return size == 0 ? 0 : pageBytes + (long) PAGE_OVERHEAD * pages.size() + (long) Long.BYTES * slots.length;
+        return size == 0 ? 0 : pages.bytes() + (long) Long.BYTES * slots.length;
     }
 
-    /** Returns the pages, the oldest first. The caller must not modify them. */
-    List<byte[]> pages() {
-        return List.copyOf(pages.values());
+    /** Returns the pages, the oldest first. Any thread may read them later, but must not modify them. */
+    Iterable<byte[]> pages() {
+        return pages.freeze();
     }
 
     @Nullable
     Row first() {
-        return size == 0 ? null : Row.read(new Unpacker(pages.firstEntry().getValue()));
+        if (first == null && size > 0) {
+            first = Row.read(new Unpacker(pages.get(pages.first())));
+        }
+        return first;
     }
 
     /** Estimates the heap of the oldest pages whose rows have all expired. */
     long expiredBytes(long now) {
-        long expired = 0;
-        long previous = 0;
-        for (byte[] page : pages.values()) {
-            if (Row.read(new Unpacker(page)).expiresAt > now) {
-                return (long) ((double) bytes() * expired / pageBytes);
+        // Keys expire in about the order of their arrival.
+        long low = pages.first();
+        long high = pages.end();
+        while (low < high) {
+            long middle = (low + high) / 2;
+            long number = middle;
+            while (pages.get(number).length == 0) {
+                number++;
             }
-            expired += previous;
-            previous = page.length;
+            if (Row.read(new Unpacker(pages.get(number))).expiresAt > now) {
+                high = middle;
+            } else {
+                low = number + 1;
+            }
         }
-        return bytes();
+        return low >= pages.end()
+                ? bytes()
+                : bytes() * Math.max(0, low - 1 - pages.first()) / (pages.end() - pages.first());
     }
 
     @Nullable
@@ -92,21 +97,11 @@ final class KeyPages {
     void add(Row row) {
         Packer out = new Packer();
         row.write(out);
-        byte[] packed = out.toByteArray();
-        Map.Entry<Long, byte[]> last = pages.lastEntry();
-        long number = last == null ? 1 : last.getKey() + 1;
-        pageBytes += packed.length;
-        if (last != null && last.getValue().length + packed.length <= PAGE_BYTES) {
-            byte[] longer = Arrays.copyOf(last.getValue(), last.getValue().length + packed.length);
-            System.arraycopy(packed, 0, longer, last.getValue().length, packed.length);
-            packed = longer;
-            number = last.getKey();
-        }
-        pages.put(number, packed);
+        long number = pages.append(out.toByteArray());
         if (++size > slots.length / 4 * 3) {
             resize(2 * slots.length);
         }
-        occupy(tag(row.key) | number);
+        occupy(tag(row.key) | (number & PAGE_MASK));
     }
 
     /** Removes a key, and returns its row if it had one. */
@@ -116,16 +111,11 @@ final class KeyPages {
         if (place == null) {
             return null;
         }
-        long number = slots[place.slot] & PAGE_MASK;
-        byte[] page = Objects.requireNonNull(pages.get(number));
+        byte[] page = place.page;
         byte[] rest = Arrays.copyOf(page, page.length - (place.to - place.from));
         System.arraycopy(page, place.to, rest, place.from, page.length - place.to);
-        if (rest.length == 0) {
-            pages.remove(number);
-        } else {
-            pages.put(number, rest);
-        }
-        pageBytes -= place.to - place.from;
+        pages.set(pageOf(place.slot), rest);
+        first = null;
         vacate(place.slot);
         if (--size < slots.length / 8 && slots.length > SLOTS_MIN) {
             resize(slots.length / 2);
@@ -139,24 +129,30 @@ final class KeyPages {
             if ((slots[slot] & ~PAGE_MASK) != tag) {
                 continue;
             }
-            Unpacker in = new Unpacker(Objects.requireNonNull(pages.get(slots[slot] & PAGE_MASK)));
+            byte[] page = pages.get(pageOf(slot));
+            Unpacker in = new Unpacker(page);
             while (!in.isAtEnd()) {
                 int from = (int) in.position();
                 Row row = Row.read(in);
                 if (row.key.equals(key)) {
-                    return new Place(row, slot, from, (int) in.position());
+                    return new Place(row, slot, page, from, (int) in.position());
                 }
             }
         }
         return null;
     }
 
+    private long pageOf(int slot) {
+        return pages.first() + ((slots[slot] - pages.first()) & PAGE_MASK);
+    }
+
+    /** Returns 31 bits of a key's hash. The highest bit keeps a slot from being 0. */
     private long tag(String key) {
         long hash = Fingerprint.mix(seed);
         for (int i = 0; i < key.length(); i++) {
             hash = Fingerprint.then(hash, key.charAt(i));
         }
-        return hash & ~PAGE_MASK;
+        return (hash & ~PAGE_MASK) | Long.MIN_VALUE;
     }
 
     private int home(long value) {

@@ -57,7 +57,7 @@ public final class ReplicatedState {
     volatile IdempotencyKeys keys;
 
     private long applied;
-    private long logMillis;
+    private volatile long logMillis;
     private long fingerprint;
     private long duplicates;
     private long resultHash;
@@ -375,7 +375,7 @@ public final class ReplicatedState {
         ran = result.kind() == Applied.Kind.RESULT;
         sessions.keep(session, sequence, result);
         if (key != null) {
-            keys.keep(key, hash, result, logMillis);
+            keys.keep(key, hash, result, logMillis, command.grows());
         }
         return Applied.of(entry.index(), entry.term(), result);
     }
@@ -410,7 +410,9 @@ public final class ReplicatedState {
      * time never goes back, even if a new leader's clock is behind.
      */
     private void advance(long millis) {
-        logMillis = Math.max(logMillis, millis);
+        if (millis > logMillis) {
+            logMillis = millis;
+        }
     }
 
     private void fold(Entry entry, Applied outcome) {
@@ -480,7 +482,7 @@ public final class ReplicatedState {
         return ran ? handler.lastCommand() : "";
     }
 
-    /** Returns {@link #logTime()} in milliseconds since the epoch, without allocating. */
+    /** Returns {@link #logTime()} in milliseconds since the epoch. Any thread may call this method. */
     public long logMillis() {
         return logMillis;
     }

@@ -2,6 +2,7 @@ package io.muster.node;
 
 import io.muster.Administration.ReleaseStatus;
 import io.muster.apply.IdempotencyKeys;
+import io.muster.config.RuntimeKeys;
 import io.muster.log.LogStats;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DiscardedValues;
@@ -11,7 +12,6 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.ClockGuard;
 import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.NodeContext;
-import io.muster.node.write.KeyAdmission;
 import io.muster.raft.Status;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.NioTransport;
@@ -131,7 +131,12 @@ final class MetricsCollector {
         IdempotencyKeys.Usage keys = localGroup.state().keys().usage();
         values.put("muster_idempotency_keys" + label, (long) keys.keys());
         values.put("muster_idempotency_bytes" + label, keys.bytes());
-        values.put("muster_idempotency_fill_ppm" + label, keys.weight() * 1_000_000 / KeyAdmission.WEIGHT_MAX);
+        values.put(
+                "muster_idempotency_fill_ppm" + label,
+                keys.bytes()
+                        * 1_000_000
+                        / RuntimeKeys.keyBudget(
+                                parts.config(), Runtime.getRuntime().maxMemory()));
         values.put("muster_idempotency_evicted_total" + label, keys.evicted());
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(

@@ -80,7 +80,7 @@ public final class NodeAssembly {
     private final NodeRequests requests = new NodeRequests();
     private final EventHub events;
     private final NodeNetwork network;
-    private final Host host;
+    private final NodeHost host;
     private final NodeWiring wiring;
     private final Map<String, Watches> watches = new LinkedHashMap<>();
     private boolean movedAside;

@@ -46,6 +46,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     private final MusterConfig config;
     private final Transport transport;
     private final AddressBook addresses;
+    private final LongPredicate connected;
     private final NodeHealth health;
     private final CallLimiter admission;
     private final EventHub events;
@@ -109,6 +111,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         this.peerAdmission = context.peerAdmission();
         this.failureDetector = context.failureDetector();
         this.transport = transport;
+        this.connected = context::connected;
         this.clients = context.clients();
         this.addresses = addresses;
         this.discovery = discovery;
@@ -175,6 +178,11 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (parts != null && peerAdmission.identity().takeAnnouncement()) {
             addresses.renewAll();
         }
+        peerAdmission.takeMoves((member, address) -> {
+            if (!connected.test(member)) {
+                addresses.onMoved(member, address);
+            }
+        });
         discover(now);
         List<PeerAddress> changedAddresses = addresses.takeChanged(now);
         if (changedAddresses != null) {

@@ -1,6 +1,5 @@
 package io.muster.node;
 
-import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
@@ -14,6 +13,7 @@ import io.muster.node.env.ContainerContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeHost;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.env.NodeThreads;
@@ -88,7 +88,7 @@ final class NodeWiring {
      */
     record Shared(
             NodeNetwork network,
-            Host host,
+            NodeHost host,
             NodeRequests requests,
             EventHub events,
             NodeMetrics metrics,

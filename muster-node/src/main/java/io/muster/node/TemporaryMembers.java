@@ -53,12 +53,14 @@ final class TemporaryMembers {
     private final PermanentMembers permanent;
     private final Duration election;
     private final Map<String, Long> silentSince = new TreeMap<>();
+    private long quorumAt;
 
     /** @param removal removes a member from all groups within the given time, or throws */
     TemporaryMembers(NodeComponents parts, Requests requests, Host host, BiConsumer<String, Duration> removal) {
         this.parts = parts;
         this.requests = requests;
         this.host = host;
+        this.quorumAt = host.nanoTime();
         this.removal = removal;
         this.permanent = PermanentMembers.of(parts.config());
         this.election = parts.config().timing().electionTimeout();
@@ -109,7 +111,10 @@ final class TemporaryMembers {
         List<LocalGroup> groups = parts.table().commonGroups();
         boolean leads = parts.view().leadingTerm(groups.getFirst().driver().snapshot(), host.nanoTime()) > 0;
         // An interrupted removal may have left the member in some groups only.
-        List<String> silent = !leads
+        // Followers measure the time too, so that a new leader does not start it again.
+        long now = host.nanoTime();
+        quorumAt = parts.view().quorum(groups.getFirst().driver().snapshot(), now) ? now : quorumAt;
+        List<String> silent = now - quorumAt > LEADERLESS_TIMEOUTS * election.toNanos()
                 ? List.of()
                 : groups.stream()
                         .flatMap(group -> glance(group).members().stream())
@@ -121,7 +126,7 @@ final class TemporaryMembers {
         silentSince.keySet().retainAll(silent);
         for (String id : silent) {
             long since = silentSince.computeIfAbsent(id, first -> host.nanoTime());
-            if (host.nanoTime() - since >= SILENT_TIMEOUTS * election.toNanos()) {
+            if (leads && now - since >= SILENT_TIMEOUTS * election.toNanos()) {
                 silentSince.remove(id);
                 String refusal = new String(remove(id), StandardCharsets.UTF_8);
                 if (!refusal.isEmpty()) {
@@ -146,14 +151,14 @@ final class TemporaryMembers {
         String self = parts.config().node().id();
         LocalGroup first = parts.table().commonGroups().getFirst();
         long deadline = host.nanoTime() + LEAVE_MAX.toNanos();
-        long quorumAt = host.nanoTime();
+        long reachedAt = host.nanoTime();
         String problem = "it reaches no permanent member with a quorum";
         boolean interrupted = Thread.interrupted();
         for (int attempt = 0; isListed(self); attempt++) {
             long now = host.nanoTime();
             boolean quorum = parts.view().quorum(first.driver().snapshot(), now);
-            quorumAt = quorum ? now : quorumAt;
-            if (deadline - now <= 0 || now - quorumAt > LEADERLESS_TIMEOUTS * election.toNanos()) {
+            reachedAt = quorum ? now : reachedAt;
+            if (deadline - now <= 0 || now - reachedAt > LEADERLESS_TIMEOUTS * election.toNanos()) {
                 LOG.log(Level.WARNING, "MUSTER-0656 node " + self + " stops without leaving the cluster: " + problem);
                 break;
             }

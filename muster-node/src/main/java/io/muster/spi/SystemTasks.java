@@ -1,6 +1,7 @@
 package io.muster.spi;
 
 import io.muster.Host;
+import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
@@ -80,4 +81,14 @@ public interface SystemTasks {
      * @param failure the caught failure
      */
     default void rethrowIfFatal(Throwable failure) {}
+
+    /**
+     * Estimates the log time of Muster's services. It is ahead of the time of day after a wrong clock was corrected.
+     *
+     * @param timeOfDay the time of {@link Host#clock()}
+     * @return that time, or a later one
+     */
+    default Instant logTime(Instant timeOfDay) {
+        return timeOfDay;
+    }
 }

@@ -28,6 +28,7 @@ import java.util.Set;
  *     {@link io.muster.spi.CommandHandler#commands}); empty if not reported, as in the response to a probe
  * @param requests whether it accepts {@link DirectCall.Request}
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
+ * @param level the level of the entries that it can apply in any group; 0 if not reported
  */
 public record HandshakeInfo(
         long directoryId,
@@ -45,7 +46,11 @@ public record HandshakeInfo(
         List<Long> incarnations,
         Set<Integer> commands,
         boolean requests,
-        long clockMillis) {
+        long clockMillis,
+        int level) {
+    /** The level from which a node applies a write that lets the table of idempotency keys grow beyond its weight. */
+    public static final int LEVEL_MANY_KEYS = 1;
+
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
@@ -138,7 +143,23 @@ public record HandshakeInfo(
 
     /** The placeholder for a handshake that says nothing about the node's data directory or role. */
     public static final HandshakeInfo NONE = new HandshakeInfo(
-            0, 0, "", 1, Admission.NOTHING, 0, false, List.of(), 0, false, 0, List.of(), List.of(), Set.of(), false, 0);
+            0,
+            0,
+            "",
+            1,
+            Admission.NOTHING,
+            0,
+            false,
+            List.of(),
+            0,
+            false,
+            0,
+            List.of(),
+            List.of(),
+            Set.of(),
+            false,
+            0,
+            0);
 
     /** Copies the lists and validates the values, which may come from an untrusted peer. */
     public HandshakeInfo {

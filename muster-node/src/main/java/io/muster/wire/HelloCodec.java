@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
- *                                requests, clock}
+ *                                requests, clock, level}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -89,6 +89,7 @@ public final class HelloCodec {
                 + (info.witness() ? 1 : 0)
                 + (info.requests() ? 1 : 0)
                 + (info.clockMillis() > 0 ? 1 : 0)
+                + (info.level() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
@@ -136,6 +137,9 @@ public final class HelloCodec {
         }
         if (info.clockMillis() > 0) {
             put(packer, "clock", info.clockMillis());
+        }
+        if (info.level() != 0) {
+            put(packer, "level", info.level());
         }
     }
 
@@ -208,7 +212,8 @@ public final class HelloCodec {
                         "witness",
                         "yours",
                         "requests",
-                        "clock" -> fields.put(key, in.integer());
+                        "clock",
+                        "level" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
                 case "name", "node", "to", "at" -> fields.put(key, in.string());
@@ -283,7 +288,8 @@ public final class HelloCodec {
                 (List<Long>) fields.getOrDefault("lives", List.of()),
                 (Set<Integer>) fields.getOrDefault("commands", Set.of()),
                 (long) fields.getOrDefault("requests", 0L) != 0,
-                (long) fields.getOrDefault("clock", 0L));
+                (long) fields.getOrDefault("clock", 0L),
+                Math.clamp((long) fields.getOrDefault("level", 0L), 0, Integer.MAX_VALUE));
     }
 
     private static Object needed(Map<String, Object> fields, String key) {

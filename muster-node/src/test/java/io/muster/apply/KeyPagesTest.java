@@ -1,15 +1,18 @@
 package io.muster.apply;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.codec.Packer;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +29,7 @@ class KeyPagesTest {
         return row == null ? -1 : row.stored().index();
     }
 
-    private static String text(List<byte[]> parts) {
+    private static String text(Iterable<byte[]> parts) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         parts.forEach(all::writeBytes);
         return HexFormat.of().formatHex(all.toByteArray());
@@ -45,7 +48,7 @@ class KeyPagesTest {
                 pages.add(model.get(key));
             }
         }
-        List<byte[]> frozen = pages.pages();
+        Iterable<byte[]> frozen = pages.pages();
         Packer expected = new Packer();
         for (KeyPages.Row row : model.values()) {
             row.write(expected);
@@ -67,5 +70,34 @@ class KeyPagesTest {
         assertEquals(0, pages.expiredBytes(0));
         assertEquals(0.5, (double) pages.expiredBytes(5000) / pages.bytes(), 0.02);
         assertEquals(pages.bytes(), pages.expiredBytes(10_000));
+    }
+
+    @Test
+    void aLargeTableIsCompressedAndKeepsItsRows() {
+        SplittableRandom random = new SplittableRandom(2);
+        Packer expected = new Packer();
+        List<KeyPages.Row> rows = new ArrayList<>();
+        for (int i = 1; i <= 200_000; i++) {
+            byte[] hash = new byte[16];
+            random.nextBytes(hash);
+            String key = new UUID(random.nextLong(), random.nextLong()).toString();
+            rows.add(new KeyPages.Row(
+                    key, hash, 1_800_000_000_000L + 20L * i, new Stored(Applied.Kind.RESULT, i, new byte[4])));
+            pages.add(rows.getLast());
+        }
+        assertTrue(pages.bytes() / rows.size() < 85, () -> pages.bytes() / rows.size() + " bytes for a key");
+
+        for (int i = 0; i < rows.size(); i++) {
+            if (i < 3_000 || i % 97 == 0) {
+                assertEquals(i + 1, indexOf(pages.remove(rows.get(i).key())));
+            } else {
+                rows.get(i).write(expected);
+            }
+        }
+
+        ByteArrayOutputStream stored = new ByteArrayOutputStream();
+        pages.pages().forEach(stored::writeBytes);
+        assertArrayEquals(expected.toByteArray(), stored.toByteArray());
+        assertEquals(150_001, indexOf(pages.find(rows.get(150_000).key())));
     }
 }

@@ -121,6 +121,7 @@ class HostileBytesTest {
                 Collections.nCopies(31, Long.MIN_VALUE),
                 IntStream.range(0, HandshakeInfo.COMMANDS_MAX).boxed().collect(Collectors.toSet()),
                 false,
+                0,
                 0);
         Hello hello = greeting.hello().with(info);
         assertEquals(hello, HelloCodec.decode(HelloCodec.encode(hello, FrameKind.HELLO)));

@@ -157,13 +157,13 @@ public final class Samples {
                 hello(
                         FrameKind.HELLO,
                         new HandshakeInfo(
-                                -5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, false, 0)));
+                                -5, 3, "h1:9993", 0, vote, 0, true, two, 0, false, 0, no, first, any, false, 0, 0)));
         all.put(
                 "hello-named",
                 hello(
                         FrameKind.HELLO,
                         new HandshakeInfo(
-                                9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, false, 0)));
+                                9, 4, "h1:9993", 2, none, 77, true, no, 0, true, 0, no, first, any, false, 0, 0)));
         all.put(
                 "hello-voter",
                 hello(
@@ -184,6 +184,7 @@ public final class Samples {
                                 first,
                                 any,
                                 false,
+                                0,
                                 0)));
         all.putAll(hellosOfLaterVersions());
         return all;
@@ -215,7 +216,8 @@ public final class Samples {
                                 List.of(),
                                 Set.of(),
                                 true,
-                                1_800_000_000_000L)));
+                                1_800_000_000_000L,
+                                0)));
         return all;
     }
 
@@ -240,6 +242,7 @@ public final class Samples {
                         incarnations,
                         commands,
                         false,
+                        0,
                         0));
     }
 

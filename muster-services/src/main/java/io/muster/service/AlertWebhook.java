@@ -10,6 +10,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.EventFilter;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.problems.PlannedStops;
 import io.muster.service.internal.problems.ProblemChanges;
 import io.muster.service.internal.problems.ProblemMonitor;
 import java.lang.System.Logger.Level;
@@ -20,10 +21,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,7 +65,9 @@ final class AlertWebhook {
     private final AtomicBoolean hasDropped = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private volatile IntConsumer onDrop = count -> {};
+    private final Set<String> withoutQuorum = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Thread sender;
+    private volatile @Nullable PlannedStops planned;
 
     private AlertWebhook(WebhookEndpoint endpoint, MusterConfig config, Duration unit) {
         this.endpoint = endpoint;
@@ -93,9 +99,30 @@ final class AlertWebhook {
             missed.addAndGet(count);
             hasDropped.set(true);
         };
-        node.listen(event -> offer(event, node.host().clock().instant()));
+        PlannedStops stops = new PlannedStops(node);
+        planned = stops;
+        node.listen(event -> {
+            if (isNews(event, stops)) {
+                offer(event, node.host().clock().instant());
+            }
+        });
         // Not a thread of the host: it waits for a real socket, which a simulated task must not do.
         sender = Thread.ofPlatform().daemon().name("muster-alerts").start(() -> run(sent));
+    }
+
+    /** A restart makes its member suspected, and gives it a quorum that it had not lost. */
+    private boolean isNews(ClusterEvent event, PlannedStops stops) {
+        return switch (event) {
+            case ClusterEvent.MemberSuspected suspected -> !stops.isExcused(suspected.node());
+            case ClusterEvent.QuorumLost lost -> withoutQuorum.add(lost.group());
+            case ClusterEvent.QuorumRegained regained -> withoutQuorum.remove(regained.group());
+            default -> true;
+        };
+    }
+
+    /** Tells the other members that the coming absence of this node is no failure. */
+    void announceStop() {
+        Optional.ofNullable(planned).ifPresent(PlannedStops::announce);
     }
 
     boolean postsProblems() {
@@ -118,7 +145,8 @@ final class AlertWebhook {
                     nextRepost.set(Waits.deadline(host, unit.multipliedBy(REPOST_UNITS)));
                     changes.repost(view);
                 }
-                for (ProblemChanges.Change change : changes.update(view, host.nanoTime())) {
+                for (ProblemChanges.Change change :
+                        changes.update(view, host.nanoTime(), Objects.requireNonNull(planned)::explains)) {
                     Map<String, @Nullable Object> fields = Json.fields(change.problem());
                     fields.remove("example");
                     offer(new Alert(
@@ -222,6 +250,7 @@ final class AlertWebhook {
 
     /** Gives the waiting alerts one short attempt, because they may tell why the node stops. */
     void stop() {
+        announceStop();
         stopping.countDown();
         Thread thread = sender;
         if (thread != null) {

@@ -117,8 +117,8 @@ public final class Services implements AutoCloseable {
 
     private ServiceModule create(Service service) {
         return switch (service) {
-            case COLLECTIONS -> new DataModule(stalls.waiting());
-            case LOCKS -> new TaskModule(contexts);
+            case COLLECTIONS -> new DataModule(stalls);
+            case LOCKS -> new TaskModule(contexts, stalls);
             case TOPICS ->
                 new TopicModule(
                         () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(),
@@ -208,9 +208,7 @@ public final class Services implements AutoCloseable {
         if (node != null) {
             throw new IllegalStateException("these services already run on a node: prepare new ones for each start");
         }
-        if (!running.config().client()) {
-            alerts.ifPresent(webhook -> webhook.start(running));
-        }
+        alerts.filter(any -> !config.client()).ifPresent(webhook -> webhook.start(running));
         if (!config.membership().witness()) {
             sql.start(running.host());
             stalls.start(running);
@@ -486,6 +484,7 @@ public final class Services implements AutoCloseable {
         if (known == null || config.membership().witness()) {
             return;
         }
+        alerts.ifPresent(AlertWebhook::announceStop);
         Host host = known.host();
         Duration grace = config.get(ServiceKeys.SHUTDOWN_GRACE);
         if (shards != null && !draining.get()) {

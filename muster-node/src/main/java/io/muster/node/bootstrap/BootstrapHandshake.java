@@ -59,6 +59,7 @@ public final class BootstrapHandshake implements HandshakePolicy {
                 List.of(),
                 Set.of(),
                 false,
+                0,
                 0);
     }
 

@@ -15,6 +15,7 @@ public final class KeyBudget {
     private final long unpackedMax;
     private volatile Supplier<List<IdempotencyKeys>> tables = List::of;
     private long checkedAt;
+    private boolean reached;
     private boolean exhausted;
 
     /**
@@ -50,8 +51,14 @@ public final class KeyBudget {
             long keys = tables.get().stream()
                     .mapToLong(table -> table.usage().keys())
                     .sum();
-            exhausted = bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax;
+            reached = bytes >= maxBytes;
+            exhausted = reached && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax;
         }
         return exhausted;
+    }
+
+    /** Like {@link #isExhausted}, without the allowance for large results. */
+    public boolean isReached(long now) {
+        return isExhausted(now) || reached;
     }
 }

@@ -6,6 +6,7 @@ import io.muster.spi.SystemTasks;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ public final class NodeHost implements Host {
     private final @Nullable ClassLoader classLoader;
     private final ContainerContext context;
     private final Runnable beforeWait;
+    private final ServiceTime serviceTime;
     private final SystemTasks system = new OwnTasks();
 
     /**
@@ -41,6 +43,11 @@ public final class NodeHost implements Host {
         this.environment = environment;
         this.classLoader = classLoader;
         this.beforeWait = beforeWait;
+        this.serviceTime = new ServiceTime(() -> environment.clock().instant(), environment::nanoTime);
+    }
+
+    public ServiceTime serviceTime() {
+        return serviceTime;
     }
 
     @Override
@@ -131,6 +138,12 @@ public final class NodeHost implements Host {
         @Override
         public <T> T withCallbacks(Supplier<T> calls) {
             return SystemThreads.asSystem(calls);
+        }
+
+        @Override
+        public Instant logTime(Instant timeOfDay) {
+            long millis = serviceTime.atLeast(timeOfDay.toEpochMilli());
+            return millis > timeOfDay.toEpochMilli() ? Instant.ofEpochMilli(millis) : timeOfDay;
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.muster.node.groups;
 
 import io.muster.GroupException;
-import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
@@ -22,6 +21,7 @@ import io.muster.node.divergence.DivergenceContext;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
+import io.muster.node.env.NodeHost;
 import io.muster.node.env.TickClock;
 import io.muster.node.loop.GroupContext;
 import io.muster.node.loop.GroupDriver;
@@ -68,7 +68,7 @@ public record GroupFactory(
         BuildsFile builds,
         KeptSnapshots kept,
         ApplyGate.Recovery recovery,
-        Host host) {
+        NodeHost host) {
     private static final long SHARE_BYTES_MIN = 64 << 10;
 
     MusterConfig config() {
@@ -110,7 +110,8 @@ public record GroupFactory(
                 environment,
                 random.nextLong() >>> 2,
                 lifetime,
-                clock.spreadTicks(id < 0 ? 0 : declared));
+                clock.spreadTicks(id < 0 ? 0 : declared),
+                host.serviceTime());
         GroupDriver driver = new GroupDriver(groupContext, loop);
         made.set(driver);
         if (config().client()) {

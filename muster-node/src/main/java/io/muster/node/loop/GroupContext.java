@@ -5,6 +5,7 @@ import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.ServiceTime;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
@@ -16,6 +17,7 @@ import io.muster.node.write.SessionOpener;
 import io.muster.raft.Membership;
 import io.muster.raft.ReplicaConfig;
 import io.muster.raft.Restored;
+import io.muster.wire.HandshakeInfo;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,8 @@ public record GroupContext(
         NodeEnvironment environment,
         long seed,
         GroupLifetime lifetime,
-        int spreadTicks) {
+        int spreadTicks,
+        ServiceTime serviceTime) {
     /**
      * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
      * that cannot apply it.
@@ -57,8 +60,29 @@ public record GroupContext(
                         state::keys,
                         node.metrics().keyBudget(),
                         KeyAdmission.WEIGHT_MAX,
-                        () -> environment.clock().millis(),
-                        () -> state.term() >= term.getAsLong()));
+                        () -> Math.max(
+                                environment.clock().millis(), state.state().logMillis()),
+                        () -> state.term() >= term.getAsLong(),
+                        () -> node.peerAdmission()
+                                .peerRegistry()
+                                .memberBelow(HandshakeInfo.LEVEL_MANY_KEYS, members.get())));
+    }
+
+    /** Returns the time with which a leader stamps an entry. */
+    long leaderMillis() {
+        long millis = node.peerAdmission().clockGuard().millis();
+        return isService() ? serviceTime.atLeast(millis) : millis;
+    }
+
+    /** Lets the time of the services follow that of this group's log. */
+    void followLogTime() {
+        if (isService()) {
+            serviceTime.follow(state.state().logMillis());
+        }
+    }
+
+    private boolean isService() {
+        return name.startsWith("muster-");
     }
 
     SessionOpener sessionOpener(LongSupplier knownCommit) {

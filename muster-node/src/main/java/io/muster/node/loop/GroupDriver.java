@@ -2,6 +2,7 @@ package io.muster.node.loop;
 
 import io.muster.CommandId;
 import io.muster.MusterException;
+import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;
@@ -29,7 +30,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Input;
 import io.muster.raft.Message;
-import io.muster.raft.Refusal;
+import io.muster.raft.Payload;
 import io.muster.raft.Replica;
 import io.muster.raft.Restored;
 import io.muster.raft.Role;
@@ -50,14 +51,13 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class GroupDriver {
-    private static final int REMOTE_MAX = 65_536;
 
     private final GroupContext groupContext;
     private final GroupOutlets outlets;
     private final ReplicaPlacement placement;
     private final ProposalBatcher proposals;
     private final WriteRouter calls;
-    private final ForwardedWriteReplies answers;
+    private final ForwardedWrites forwarded;
     private final WriteOutcomes outcomes;
     private final PendingReads reads;
     private final MembershipCoordinator coordinator;
@@ -67,6 +67,7 @@ public final class GroupDriver {
     private final ReadLeases readLeases = new ReadLeases();
     private final ApplyHandoff handoff;
     private final StateTraffic stateTraffic;
+    private final CommandCompatibility versions;
     private final SentEntries sent;
     private final VoidProposer voids;
     private final Consumer<Waiter> lost = this::lost;
@@ -93,7 +94,7 @@ public final class GroupDriver {
         this.voids = new VoidProposer(this, sent, groupContext.node().self());
         this.timeOf = outlets::timeOf;
 
-        this.proposals = new ProposalBatcher(groupContext.node().peerAdmission().clockGuard(), this::append);
+        this.proposals = new ProposalBatcher(this::stamp, this::append);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(),
                 groupContext.node(),
@@ -109,7 +110,7 @@ public final class GroupDriver {
                 new StateTraffic(groupContext, outlets, () -> snapshot().status(), coordinator.placement());
         SessionOpener sessionOpener =
                 groupContext.sessionOpener(() -> placement().knownCommit(status()));
-        CommandCompatibility versions = stateTraffic.compatibility();
+        this.versions = stateTraffic.compatibility();
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),
@@ -118,7 +119,7 @@ public final class GroupDriver {
                 coordinator.placement(),
                 versions,
                 groupContext.seed());
-        this.answers =
+        ForwardedWriteReplies answers =
                 new ForwardedWriteReplies(groupContext.id(), groupContext.node(), coordinator.placement(), versions);
         this.outcomes = new WriteOutcomes(calls, answers);
         this.reads = new PendingReads(groupContext.node(), groupContext.seed(), this::step, this::reading, readLeases);
@@ -130,6 +131,7 @@ public final class GroupDriver {
                 () -> replica.members(),
                 () -> placement.mayVote(replica));
         this.leadership = new LeadershipTracker(groupContext, coordinator.placement());
+        this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, answers);
         open(groupContext.restored());
     }
 
@@ -184,6 +186,7 @@ public final class GroupDriver {
 
     /** Tells the peers of a change in this node's standing, and acts on it. */
     public void checkStanding() {
+        groupContext.followLogTime();
         stateTraffic.checkStanding();
     }
 
@@ -257,6 +260,13 @@ public final class GroupDriver {
         begin();
         changed = true;
         steps.take(input, outlets.tick());
+    }
+
+    private Payload stamp(EntryKind kind, byte[] envelope) {
+        if (kind == EntryKind.COMMAND) {
+            versions.mark(envelope);
+        }
+        return Envelope.stamp(envelope, groupContext.leaderMillis());
     }
 
     private void append(Input batch) {
@@ -363,26 +373,11 @@ public final class GroupDriver {
                     calls.reply(reply, now);
                 }
             }
-            case Call.Propose propose -> propose(new RemoteCall(peer, propose.token()), propose);
+            case Call.Propose propose -> forwarded.receive(new RemoteCall(peer, propose.token()), propose, now);
             case Call.SnapshotAsk ask -> stateTraffic.onSnapshotRequest(peer, ask, leadership.leads(), steps.frozen());
             case Call.SnapshotPiece piece -> outlets.chunks().offer(new SnapshotTask.Arrived(peer, piece));
             case Call.SnapshotHeld held -> outlets.snapshotWorker().offer(new SnapshotTask.Held(peer, held));
             case DirectCall direct -> throw new IllegalArgumentException("a direct call belongs to no group");
-        }
-    }
-
-    private void propose(RemoteCall call, Call.Propose propose) {
-        if (propose.entryKind() == EntryKind.CONFIG.code()) {
-            coordinator.received(call, propose.payload());
-        } else if (!leadership.leads()) {
-            answers.refuse(call, new Refusal.NotLeader(leadership.leader()));
-        } else if (proposals.waiting() >= REMOTE_MAX) {
-            answers.refuse(call, new Refusal.Overloaded("proposals of the leader"));
-        } else if (!answers.declined(call, propose, now)) {
-            String mistake = proposals.propose(call, propose);
-            if (mistake != null) {
-                answers.reject(call, mistake);
-            }
         }
     }
 
@@ -480,6 +475,7 @@ public final class GroupDriver {
     private void publish() {
         Status status = status();
         leadership.onCommit(status.commit());
+        coordinator.placement().observe(status, now);
 
         LeaderReport remote = placement.update(status, replica, steps.frozen(), now);
         publisher.publish(status, remote, proposals.waiting(), steps.given(), now);

@@ -47,8 +47,16 @@ final class StandingExchange {
     void check() {
         long now = group.environment().nanoTime();
         followCommit(now);
-        ReplicaStanding own = group.state().standing();
+
+        ReplicaStanding own = own();
         boolean repeats = !own.equals(ReplicaStanding.SERVING) && now - sentAt >= REPEAT_NANOS;
+        if (own.kind() == ReplicaStanding.Kind.SLOW && sent.kind() != own.kind()) {
+            System.getLogger(NodeLogger.NAME)
+                    .log(
+                            Level.WARNING,
+                            "MUSTER-0208 this node stores entries much later than its peers, and gives up the"
+                                    + " leadership of group " + group.name() + ". Check its disk");
+        }
         if (!group.state().none() && (repeats || !own.equals(sent))) {
             sent = own;
             sentAt = now;
@@ -97,12 +105,23 @@ final class StandingExchange {
         } catch (MalformedValueException | IllegalArgumentException e) {
             System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "ignored an unreadable standing", e);
         }
-        maybeHandOver(group.state().standing());
+        maybeHandOver(own());
+    }
+
+    private ReplicaStanding own() {
+        ReplicaStanding ofState = group.state().standing();
+        return ofState.equals(ReplicaStanding.SERVING)
+                        && placement.isSlow(group.environment().nanoTime())
+                ? new ReplicaStanding(ReplicaStanding.Kind.SLOW, ofState.verdict())
+                : ofState;
     }
 
     private void maybeHandOver(ReplicaStanding own) {
         // A switch changes who serves, and a transfer would only lengthen its pause.
         boolean switches = group.state() instanceof ReleasedState released && released.isSwitching();
+        if (own.kind() == ReplicaStanding.Kind.SLOW && !switches) {
+            placement.yieldTo(status.get(), ReplicaStanding::leadsWell);
+        }
         if (!own.yieldsLeadership() || (!switches && placement.yieldTo(status.get(), ReplicaStanding::serves))) {
             return;
         }

@@ -236,4 +236,9 @@ final class Autopilot {
     void keepMembers() {
         keepsMembers = true;
     }
+
+    /** Follows the members while this node does not lead. */
+    void observe(Status seen, long now) {
+        dead.observe(seen, now);
+    }
 }

@@ -6,6 +6,7 @@ import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;
 import io.muster.raft.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,15 +16,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds members that have been disconnected for longer than {@code muster.autopilot.dead-after}.
  *
- * <p>A voter is removed only if enough voters remain. The time counts from the start of the current leadership.
+ * <p>A voter is removed only if enough voters remain. Followers measure the time too, so that a new leader does not
+ * start it again.
  */
 @ConfinedTo("loop")
 final class DeadMemberCleanup {
+    private static final long ELECTION_NANOS_MAX = Duration.ofMinutes(1).toNanos();
+
     private final MusterConfig.Autopilot rules;
     private final long self;
     private final LongPredicate connected;
     private final Map<Long, Long> silentSince = new TreeMap<>();
-    private long term;
+    private long cutOffAt;
+    private boolean cutOff;
 
     DeadMemberCleanup(MusterConfig.Autopilot rules, long self, LongPredicate connected) {
         this.rules = rules;
@@ -39,17 +44,8 @@ final class DeadMemberCleanup {
         if (rules.deadAfter().isZero()) {
             return List.of();
         }
-        if (seen.term() != term) {
-            term = seen.term();
-            silentSince.clear();
-        }
+        observe(seen, now);
         Membership members = seen.membership();
-        silentSince.keySet().removeIf(key -> members.member(key) == null || connected.test(key));
-        for (Membership.Member member : members.members()) {
-            if (member.key() != self && !connected.test(member.key())) {
-                silentSince.putIfAbsent(member.key(), now);
-            }
-        }
         boolean spare = members.electorate().voters().size() > rules.minVoters();
         return silentSince.entrySet().stream()
                 .filter(each -> now - each.getValue() >= rules.deadAfter().toNanos())
@@ -66,5 +62,26 @@ final class DeadMemberCleanup {
     private static boolean keepsPlace(Membership.@Nullable Member member) {
         return member != null
                 && (member.standing() == Standing.VOTER || MemberInfo.of(member).awaitsPromotion());
+    }
+
+    /** Records which members are disconnected. A node that has long known no leader may be the one that is cut off. */
+    void observe(Status seen, long now) {
+        if (rules.deadAfter().isZero()) {
+            return;
+        }
+        if (cutOff
+                && now - cutOffAt
+                        > Math.min(ELECTION_NANOS_MAX, rules.deadAfter().toNanos() / 2)) {
+            silentSince.clear();
+        }
+        cutOffAt = cutOff ? cutOffAt : now;
+        cutOff = seen.leader() == 0;
+        Membership members = seen.membership();
+        silentSince.keySet().removeIf(key -> members.member(key) == null || connected.test(key));
+        for (Membership.Member member : members.members()) {
+            if (member.key() != self && !connected.test(member.key())) {
+                silentSince.putIfAbsent(member.key(), now);
+            }
+        }
     }
 }

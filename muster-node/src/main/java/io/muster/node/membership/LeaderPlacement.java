@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the leader of one group transfers leadership, and to which voter.
  *
- * <p>A leader transfers on request, when its disk is full or hangs, when it is a witness, when it does not serve
- * the group and another voter does, and when a voter with a higher priority is available.
+ * <p>A leader transfers on request, when its disk is full, hangs or is slow, when it is a witness, when it does not
+ * serve the group and another voter does, and when a voter with a higher priority is available.
  */
 @ConfinedTo("loop")
 public final class LeaderPlacement {
@@ -41,6 +41,7 @@ public final class LeaderPlacement {
     private final Duration election;
     private final LeaderPriority priority;
     private final LogStallDetector stallDetector = new LogStallDetector();
+    private final SlowDiskDetector slowDisk = new SlowDiskDetector();
     private boolean leads;
     private LongFunction<ReplicaStanding> standings = key -> ReplicaStanding.SERVING;
     // The term in which this node began to transfer its leadership, or 0 if it has not.
@@ -70,7 +71,17 @@ public final class LeaderPlacement {
     }
 
     private boolean serves(long peer) {
-        return standings.apply(peer).serves();
+        return standings.apply(peer).leadsWell();
+    }
+
+    /** Follows every change in the status of the replica. */
+    public void observe(Status seen, long now) {
+        slowDisk.observe(seen, now);
+    }
+
+    /** Returns whether this node's disk has made it a slow leader. */
+    public boolean isSlow(long now) {
+        return slowDisk.isSlow(now);
     }
 
     /**
@@ -215,6 +226,9 @@ public final class LeaderPlacement {
         }
         if (chosen && standings.apply(key).kind() == ReplicaStanding.Kind.SAVING) {
             return "'" + name + "' is writing a snapshot; try again when it has finished";
+        }
+        if (chosen && standings.apply(key).kind() == ReplicaStanding.Kind.SLOW) {
+            return "'" + name + "' has a slow disk; try again when it has recovered";
         }
         return peers().mayLead(key) ? null : "'" + name + "' never leads because of its muster.leadership.preference";
     }

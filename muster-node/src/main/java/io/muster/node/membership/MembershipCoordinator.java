@@ -271,6 +271,8 @@ public final class MembershipCoordinator {
             if (followsPriority) {
                 placement.maybeYield(seen, now);
             }
+        } else {
+            autopilot.observe(seen, now);
         }
     }
 }

@@ -34,6 +34,8 @@ public final class AddressBook {
     private final List<PeerAddress> withoutId = new ArrayList<>();
     // Member addresses that peers have reported.
     private final Set<PeerAddress> reported = new LinkedHashSet<>();
+    // The addresses to which members say that they have moved, until a probe confirms them.
+    private final Map<Long, PeerAddress> moved = new TreeMap<>();
     // The result of the last discovery lookup.
     private List<PeerAddress> found = List.of();
     // Addresses to probe for their node id.
@@ -95,8 +97,20 @@ public final class AddressBook {
      */
     public void lookedUp(List<PeerAddress> addresses) {
         found = List.copyOf(addresses);
-        changed |= asked.removeIf(
-                address -> !withoutId.contains(address) && !reported.contains(address) && !found.contains(address));
+        changed |= asked.removeIf(address -> !withoutId.contains(address)
+                && !reported.contains(address)
+                && !found.contains(address)
+                && !moved.containsValue(address));
+    }
+
+    /** Probes the new address of a member. One with a higher key cannot connect by itself. */
+    public void onMoved(long key, String advertised) {
+        PeerAddress address = PeerAddress.parse("", advertised);
+        if (address != null) {
+            PeerAddress earlier = moved.put(key, address);
+            changed |= earlier != null && !earlier.equals(address) && asked.remove(earlier);
+            changed |= asked.add(address);
+        }
     }
 
     /**
@@ -188,7 +202,7 @@ public final class AddressBook {
         Map<Long, MemberInfo> members = knownMembers.members();
         PeerAddress address = PeerAddress.of(who.nodeId(), at.host(), at.port());
         if (members.isEmpty() ? who.info().knowsPeer() : members.containsKey(who.key())) {
-            if (reported.contains(at)) {
+            if (!moved.remove(who.key(), at) && reported.contains(at)) {
                 // A working configured address takes precedence.
                 named.putIfAbsent(who.key(), address);
             } else {

@@ -20,8 +20,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +54,7 @@ public final class PeerAdmission implements HandshakePolicy {
     private Supplier<List<String>> addresses = List::of;
     private final RemovalNotice removal = new RemovalNotice();
     private final boolean temporary;
+    private final Map<Long, String> moves = new TreeMap<>();
     private boolean leaving;
     private long warnedAt;
     private long startedAt;
@@ -110,7 +114,8 @@ public final class PeerAdmission implements HandshakePolicy {
                 own.incarnations().stream().skip(1).toList(),
                 isProbeReply ? Set.of() : peerRegistry.commands(),
                 !isProbeReply,
-                isProbeReply ? 0 : clockGuard.reported());
+                isProbeReply ? 0 : clockGuard.reported(),
+                HandshakeInfo.LEVEL_MANY_KEYS);
     }
 
     /**
@@ -281,6 +286,7 @@ public final class PeerAdmission implements HandshakePolicy {
         onUnknownPeer(theirs);
         HandshakeInfo handshake = theirs.info();
         boolean member = logs.member(theirs.key()) != null;
+        noteMove(theirs);
         // A member's data loss is detected when it connects.
         boolean wantsToJoin = handshake.requestedAdmission().joins()
                 && !(member && handshake.requestedAdmission().isQuarantinedWithoutLog());
@@ -292,6 +298,24 @@ public final class PeerAdmission implements HandshakePolicy {
                 joinRequests.put(theirs, false, environment.nanoTime());
             }
         }
+    }
+
+    /** Only a changed address counts, because the configured one may lead to the advertised one through a proxy. */
+    private void noteMove(Hello theirs) {
+        Membership.Member member = logs.member(theirs.key());
+        if (member != null && theirs.key() != self && theirs.cluster().known()) {
+            String met = peerRegistry.address(theirs.key());
+            String known = met.isEmpty() ? MemberInfo.of(member).address() : met;
+            if (!known.isEmpty() && !known.equals(theirs.info().address())) {
+                moves.put(theirs.key(), theirs.info().address());
+            }
+        }
+    }
+
+    /** Passes on the new addresses that members have told in their probes since the last call. */
+    public void takeMoves(BiConsumer<Long, String> receiver) {
+        moves.forEach(receiver);
+        moves.clear();
     }
 
     @Override

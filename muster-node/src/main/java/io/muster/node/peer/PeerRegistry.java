@@ -3,6 +3,7 @@ package io.muster.node.peer;
 import io.muster.MusterConfig;
 import io.muster.Requests;
 import io.muster.inspect.PeerRecord;
+import io.muster.raft.Membership;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
 import java.nio.charset.StandardCharsets;
@@ -359,5 +360,18 @@ public final class PeerRegistry {
                 })
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the id of a member that keeps state and has not shown a {@link HandshakeInfo#level}, or null. */
+    public @Nullable String memberBelow(int level, Membership members) {
+        for (Membership.Member member : members.members()) {
+            HandshakeInfo last = of(member.key());
+            if (member.key() != self
+                    && (last == null || last.level() < level)
+                    && !witness(member.key(), MemberInfo.of(member))) {
+                return MemberInfo.of(member).id();
+            }
+        }
+        return null;
     }
 }

@@ -23,6 +23,8 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
     /** Whether a member serves calls, and otherwise why it does not. */
     public enum Kind {
         SERVING("serves"),
+        /** It serves, but its disk is much slower than that of another member. */
+        SLOW("has a slow disk"),
         SAVING("is writing a snapshot"),
         /** It waits at a write whose outcome or commit is open, or rebuilds its state afterwards. */
         STOPPED("has stopped at a write"),
@@ -46,6 +48,11 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
 
     /** Returns whether the member answers calls without delay. */
     public boolean serves() {
+        return kind == Kind.SERVING || kind == Kind.SLOW;
+    }
+
+    /** Returns whether the member is a good choice as a leader. */
+    public boolean leadsWell() {
         return kind == Kind.SERVING;
     }
 

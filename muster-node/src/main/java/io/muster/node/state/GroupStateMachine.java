@@ -255,7 +255,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return tracer;
     }
 
-    ReplicatedState state() {
+    public ReplicatedState state() {
         return state;
     }
 

@@ -177,4 +177,11 @@ public final class CommandCompatibility {
                         + " that member for the group's first bulk write, or remove it",
                 id);
     }
+
+    /** Adds to an envelope what only the leader knows about its idempotency key. */
+    public void mark(byte[] envelope) {
+        if (keys != null) {
+            keys.mark(envelope);
+        }
+    }
 }

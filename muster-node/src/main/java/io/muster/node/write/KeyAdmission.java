@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class KeyAdmission {
-    /** The weight at which a group is full. Apply evicts a little above it, which leaves room for pending writes. */
+    /**
+     * The weight from which the leader must mark a write as growing. Apply evicts a little above it for other writes,
+     * which leaves room for pending ones.
+     */
     public static final long WEIGHT_MAX = ApplyLimits.DEFAULT.keyBytes() - (2 << 20);
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
@@ -35,6 +38,7 @@ public final class KeyAdmission {
     private final long weightMax;
     private final LongSupplier clock;
     private final BooleanSupplier caughtUp;
+    private final Supplier<@Nullable String> olderMember;
     /** The hashes of the latest keys that have passed. A follower may have answered them before this node applies. */
     private int[] recent = new int[0];
 
@@ -45,13 +49,16 @@ public final class KeyAdmission {
      *
      * @param clock returns the time with which the leader stamps entries
      * @param caughtUp returns whether the table has all keys of earlier terms
+     * @param olderMember returns a member that may be unable to apply a growing write, or null
      */
     public KeyAdmission(
             Supplier<IdempotencyKeys> table,
             KeyBudget budget,
             long weightMax,
             LongSupplier clock,
-            BooleanSupplier caughtUp) {
+            BooleanSupplier caughtUp,
+            Supplier<@Nullable String> olderMember) {
+        this.olderMember = olderMember;
         this.table = table;
         this.budget = budget;
         this.weightMax = weightMax;
@@ -84,17 +91,34 @@ public final class KeyAdmission {
     private @Nullable String reachedLimit(Envelope.Key key) {
         long now = clock.getAsLong();
         IdempotencyKeys.Usage usage = table.get().usage();
+        boolean heavy = usage.weight() >= weightMax;
+        boolean evicts = key.max() != Envelope.Key.NO_EVICTION;
+        String older = heavy && !evicts ? olderMember(usage) : null;
         // Only an entry removes expired keys, so they must not keep it out.
-        if (key.max() == Envelope.Key.NO_EVICTION
-                && usage.weight() >= weightMax
-                && (double) usage.weight() * table.get().bytesAt(now) / usage.bytes() >= weightMax) {
-            return " of this group (shorten muster.idempotency.window, or set muster.idempotency.max to forget the"
-                    + " oldest keys)";
+        if (older != null && (double) usage.weight() * table.get().bytesAt(now) / usage.bytes() >= weightMax) {
+            return " of this group (it can grow once member '" + older
+                    + "' runs this version of Muster: start or upgrade it, or remove it)";
         }
         // At its cap a group replaces its oldest key, and does not grow.
-        return usage.keys() < key.max() && budget.isExhausted(now)
+        return usage.keys() < key.max() && !(evicts && heavy) && budget.isExhausted(now)
                 ? " (muster.idempotency.max-bytes=" + budget.maxBytes()
                         + "; raise it or the heap, or shorten muster.idempotency.window)"
                 : null;
+    }
+
+    /** A table that has grown shows that all members can apply a growing write. */
+    private @Nullable String olderMember(IdempotencyKeys.Usage usage) {
+        return usage.weight() > ApplyLimits.DEFAULT.keyBytes() ? null : olderMember.get();
+    }
+
+    /** Marks an envelope as growing if its key could otherwise displace another before the table is full. */
+    void mark(byte[] envelope) {
+        IdempotencyKeys.Usage usage = table.get().usage();
+        Envelope.Key key = usage.weight() < weightMax ? null : Envelope.keyOf(Payload.wrap(envelope));
+        if (key != null
+                && olderMember(usage) == null
+                && (key.max() == Envelope.Key.NO_EVICTION || !budget.isReached(clock.getAsLong()))) {
+            Envelope.markGrowing(envelope);
+        }
     }
 }

@@ -13,12 +13,13 @@ import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Input;
+import io.muster.raft.Payload;
 import io.muster.raft.Proposal;
 import io.muster.wire.Call;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public final class ProposalBatcher implements OpenBatch {
 
     private record Accepted(EntryId id, Waiter waiter) {}
 
-    private final InstantSource clock;
+    private final BiFunction<EntryKind, byte[], Payload> stamp;
     private final Consumer<Input> replica;
     private List<Proposal> batch = new ArrayList<>();
     private int batchBytes;
@@ -69,9 +70,9 @@ public final class ProposalBatcher implements OpenBatch {
     // Appended proposals in index order.
     private final ArrayDeque<Accepted> accepted = new ArrayDeque<>();
 
-    /** Creates a batcher that stamps entries with the time of the given clock. */
-    public ProposalBatcher(InstantSource clock, Consumer<Input> replica) {
-        this.clock = clock;
+    /** Creates a batcher whose {@code stamp} adds the leader's part to an envelope. */
+    public ProposalBatcher(BiFunction<EntryKind, byte[], Payload> stamp, Consumer<Input> replica) {
+        this.stamp = stamp;
         this.replica = replica;
     }
 
@@ -81,7 +82,7 @@ public final class ProposalBatcher implements OpenBatch {
      */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
 
-        batch.add(new Proposal(++tokens, kind, Envelope.stamp(envelope, clock.millis())));
+        batch.add(new Proposal(++tokens, kind, stamp.apply(kind, envelope)));
         asked.addLast(waiter);
         if (waiter instanceof WriteCall call && call.looping) {
             loopingWrites++;

@@ -89,12 +89,7 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void timeoutForRemovingADisconnectedMemberRestartsInANewTerm() {
-        away.add("n3");
-        assertEquals(List.of(), after(0, 1, voters(5)));
-        assertEquals(List.of(), after(10 * MINUTE, 3, voters(5)));
-        assertEquals(removalOf("n3"), after(MINUTE, 3, voters(5)));
-    }
+    void aNewTermDoesNotStartTheTimeAgain() { away.add("n3"); assertEquals(List.of(), after(0, 1, voters(5))); assertEquals(removalOf("n3"), after(10 * MINUTE, 3, voters(5))); }
 
     @Test
     void atTheMinimumVoterCountDeadLearnersAreRemovedButDeadVotersAreKept() {

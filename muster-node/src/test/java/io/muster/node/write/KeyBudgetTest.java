@@ -11,6 +11,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.OverloadedException;
+import io.muster.apply.ApplyLimits;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.config.RuntimeKeys;
@@ -33,6 +34,7 @@ class KeyBudgetTest {
     private final ReplicatedState state = new ReplicatedState("g", CommandHandler.NONE);
     private long now = 1000;
     private boolean caughtUp = true;
+    private String olderMember = "n3";
 
     @BeforeEach
     void storeTenKeys() {
@@ -49,7 +51,7 @@ class KeyBudgetTest {
 
     private KeyAdmission admission(KeyBudget budget, long weightMax) {
         budget.cover(() -> List.of(state.keys()));
-        return new KeyAdmission(state::keys, budget, weightMax, () -> now, () -> caughtUp);
+        return new KeyAdmission(state::keys, budget, weightMax, () -> now, () -> caughtUp, () -> olderMember);
     }
 
     private KeyAdmission fullNode() {
@@ -109,5 +111,40 @@ class KeyBudgetTest {
             assertTrue(RuntimeKeys.evictsKeys(config));
             assertEquals(Integer.parseInt(cap), config.sessions().idempotencyMax());
         }
+    }
+
+    /** Applies a write as a leader would log it, in a state whose weight is limited to about three keys. */
+    private void apply(ReplicatedState small, KeyAdmission admission, String key, int max) {
+        byte[] envelope =
+                Envelope.command(new CommandId(7, small.applied()), 0, new Envelope.Key(key, WINDOW, max), new byte[1]);
+        admission.mark(envelope);
+        small.apply(new Entry(small.applied() + 1, 1, EntryKind.COMMAND, Envelope.stamp(envelope, now)));
+    }
+
+    @Test
+    void aTableGrowsBeyondItsWeightOnlyOnceAllMembersCanFollow() {
+        ReplicatedState small =
+                new ReplicatedState("g", CommandHandler.NONE, new ApplyLimits(10, 10, 1 << 20, 1 << 20, 800));
+        small.apply(new Entry(1, 1, EntryKind.SESSION, Envelope.stamp(Envelope.open(7, WINDOW, 0), now)));
+        KeyAdmission admission = new KeyAdmission(
+                small::keys, new KeyBudget(Long.MAX_VALUE, 0), 500, () -> now, () -> true, () -> olderMember);
+        for (int i = 0; i < 5; i++) {
+            apply(small, admission, "a" + i, UNSET);
+        }
+        assertEquals(3, small.keys().usage().keys());
+        assertTrue(admission.refusal(null, write("new", UNSET)).getMessage().contains("member 'n3'"));
+
+        olderMember = null;
+        assertNull(admission.refusal(null, write("new", UNSET)));
+        for (int i = 0; i < 5; i++) {
+            apply(small, admission, "b" + i, UNSET);
+        }
+        assertEquals(8, small.keys().usage().keys());
+
+        // A leader that has not applied its log yet marks nothing.
+        apply(small, admission(new KeyBudget(Long.MAX_VALUE, 0), Long.MAX_VALUE), "c", UNSET);
+        assertEquals(9, small.keys().usage().keys());
+        apply(small, admission, "d", 9);
+        assertEquals(9, small.keys().usage().keys());
     }
 }

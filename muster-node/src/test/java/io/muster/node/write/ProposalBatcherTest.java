@@ -20,8 +20,6 @@ import io.muster.raft.Input;
 import io.muster.raft.Payload;
 import io.muster.raft.Proposal;
 import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,7 @@ class ProposalBatcherTest {
     private final List<Input.Proposed> given = new ArrayList<>();
     private final List<Waiter> lost = new ArrayList<>();
     private final ProposalBatcher proposals = new ProposalBatcher(
-            InstantSource.fixed(Instant.ofEpochMilli(MILLIS)), input -> given.add((Input.Proposed) input));
+            (kind, envelope) -> Envelope.stamp(envelope, MILLIS), input -> given.add((Input.Proposed) input));
 
     private static byte[] envelope(int number, int bytes) {
         return Envelope.command(new CommandId(1, number), 0, null, new byte[bytes]);

@@ -32,7 +32,6 @@ import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Assertions;
@@ -47,7 +46,8 @@ class WriteRouterTest {
     private WriteRouter forwarder(long seed) {
         SessionOpener sessions = new SessionOpener(
                 0, new NodeSessions(new SplittableRandom(1)), Duration.ofMinutes(10), () -> 0, NodeEnvironment.REAL);
-        ProposalBatcher proposals = new ProposalBatcher(InstantSource.system(), input -> {});
+        ProposalBatcher proposals = new ProposalBatcher(
+                (kind, envelope) -> Envelope.stamp(envelope, System.currentTimeMillis()), input -> {});
         MembershipCoordinator coordinator = new MembershipCoordinator(
                 0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
         WriteRouter calls = new WriteRouter(

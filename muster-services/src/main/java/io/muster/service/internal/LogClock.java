@@ -53,4 +53,9 @@ public final class LogClock {
         Instant byElapsedTime = observed.plusNanos(host.nanoTime() - observedAt);
         return byTimeOfDay.isAfter(byElapsedTime) ? byTimeOfDay : byElapsedTime;
     }
+
+    /** Returns the log time of the services as far as this node knows it without an observation. */
+    public static Instant now(Host host) {
+        return host.system().logTime(host.clock().instant());
+    }
 }

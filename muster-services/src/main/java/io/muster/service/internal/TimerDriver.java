@@ -1,5 +1,8 @@
 package io.muster.service.internal;
 
+import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.spi.ScreeningSubscriber;
 import io.muster.spi.Telemetry;
 import java.time.Duration;
@@ -21,13 +24,16 @@ public final class TimerDriver {
     private final Driver driver;
     private final Runnable unsubscribe;
     private final LongAdder ticks;
+    private final DueWork progress;
     private final AtomicLong pending = new AtomicLong();
     private final AtomicLong overdueMillis = new AtomicLong();
     private long timersAtLastTick = -1;
     private @Nullable Instant dueAtLastTick;
 
-    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick) {
+    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick, Stalls stalls) {
         this.group = group;
+        this.progress = stalls.track(
+                group.host(), WorkKind.TIMER, "timers of " + group.group().name());
         this.tick = tick;
         Telemetry telemetry = group.node().telemetry();
         String label = "{group=\"" + group.group().name() + "\"}";
@@ -60,8 +66,8 @@ public final class TimerDriver {
     }
 
     /** Starts the driver of a group, given the command whose apply takes the due timers. */
-    public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick) {
-        TimerDriver started = new TimerDriver(group, () -> group.call(tick));
+    public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick, Stalls stalls) {
+        TimerDriver started = new TimerDriver(group, () -> group.call(tick), stalls);
         if (!group.onClient()) {
             started.driver.start(started::step);
         }
@@ -75,17 +81,21 @@ public final class TimerDriver {
             resetGauges();
             return Driver.IDLE;
         }
-        Duration wait = Duration.between(group.host().clock().instant(), due);
+        Duration wait = Duration.between(LogClock.now(group.host()), due);
         long timers = group.timerCount();
         pending.set(timers);
         overdueMillis.set(wait.isNegative() ? -wait.toMillis() : 0);
+        boolean stuck = due.equals(dueAtLastTick) && timers == timersAtLastTick;
+        if (!stuck || wait.isPositive() || group.leadingTerm() == 0) {
+            progress.end();
+        }
         if (group.leadingTerm() == 0) {
             return Waits.max(wait, WHILE_FOLLOWING);
         }
         if (wait.isPositive()) {
             return wait;
         }
-        boolean stuck = due.equals(dueAtLastTick) && timers == timersAtLastTick;
+        progress.begin("a timer is due, and does not fire", "check the clock of the leader");
         dueAtLastTick = due;
         timersAtLastTick = timers;
         tick.run();
@@ -101,6 +111,7 @@ public final class TimerDriver {
     }
 
     private void resetGauges() {
+        progress.end();
         pending.set(0);
         overdueMillis.set(0);
     }

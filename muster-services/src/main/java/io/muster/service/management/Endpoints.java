@@ -72,7 +72,8 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         return new Endpoints(http, addresses, token, limit, warnings);
     }
 
-    <T> T value(Class<T> type, Operation.Call call) {
+    @Override
+    public <T> T value(Class<T> type, Operation.Call call) {
         return read(open(call), parsed -> Json.as(parsed, type));
     }
 

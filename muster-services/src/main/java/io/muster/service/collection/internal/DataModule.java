@@ -21,8 +21,8 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
-import io.muster.service.internal.builds.WaitingWork;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -40,6 +40,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     private final ServiceState<DataCommand, DataReply> handler =
             new ServiceState<>("collections", DataCommand.class, DataReply.class, state);
     private final CollectionTypes types;
+    private final Stalls stalls;
     private final Function<MusterNode, Map<String, List<String>>> ownClaims;
     private volatile @Nullable Running running;
 
@@ -55,13 +56,14 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
             ClaimGuard guard) {}
 
     /** Creates the module of one node. */
-    public DataModule(WaitingWork waiting) {
-        this(waiting, node -> node.claims(node.id()));
+    public DataModule(Stalls stalls) {
+        this(stalls, node -> node.claims(node.id()));
     }
 
     /** For simulated nodes, which have no tickets. */
-    DataModule(WaitingWork waiting, Function<MusterNode, Map<String, List<String>>> ownClaims) {
-        this.types = new CollectionTypes(waiting);
+    DataModule(Stalls stalls, Function<MusterNode, Map<String, List<String>>> ownClaims) {
+        this.stalls = stalls;
+        this.types = new CollectionTypes(stalls.waiting());
         this.ownClaims = ownClaims;
     }
 
@@ -92,7 +94,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 new DataSpace(group, state.table(), maxBytes),
                 reads,
                 group.startUpgrade(new DataCommand.Upgrade()),
-                TimerDriver.start(group, new DataCommand.Tick()),
+                TimerDriver.start(group, new DataCommand.Tick(), stalls),
                 waiters,
                 node.host().system().withCallbacks(() -> group.subscribe(onNotice, onReset)),
                 new CollectionGauges(node.telemetry(), state.table()),

@@ -6,6 +6,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
@@ -92,10 +93,7 @@ final class DataReads {
         // A collection of another type is in the way until all its entries have expired.
         Set<Bytes> expired = read.expiry() == Expiry.BY_LOG && group.level() >= 2
                 ? Set.of()
-                : table.expired(
-                        name,
-                        other == null ? read.query().only() : null,
-                        group.host().clock().instant());
+                : table.expired(name, other == null ? read.query().only() : null, LogClock.now(group.host()));
         if (read.expiry() == Expiry.REFUSE && !expired.isEmpty()) {
             return new Answer(null, null, restrictions.of(name));
         }

@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.query.ServiceQuery;
@@ -34,8 +35,7 @@ final class DataSpace {
                 "space",
                 Boolean.class,
                 Usage.class,
-                none -> new Usage(
-                        table.bytes(), table.anyExpired(group.host().clock().instant())));
+                none -> new Usage(table.bytes(), table.anyExpired(LogClock.now(group.host()))));
     }
 
     /** Returns whether there is room to grow. A client reuses a size that leaves room for a second. */

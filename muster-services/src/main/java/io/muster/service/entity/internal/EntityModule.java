@@ -52,6 +52,9 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         client.serve(InboxQueries.ENDING);
         client.serve(InboxQueries.RELIEF);
         client.serve(InboxQueries.LARGEST_STATES);
+        client.serve(InboxQueries.STATES);
+        client.serve(InboxQueries.STATE);
+        client.serve(InboxQueries.COUNTS);
         EntityRegistry registry = new EntityRegistry(contexts, shards.waiting());
         EntityService started = new EntityService(client, registry);
         service = started;

@@ -128,4 +128,12 @@ final class EntityRegistry {
                 ServiceException.Reason.MISUSE,
                 "node '" + node + "' does not know " + what + ": deploy it on all nodes");
     }
+
+    /** Returns the codecs of the classes as which this node has read or saved the states of a type. */
+    List<TypeCodec<Object>> stateCodecs(String entityType) {
+        return statePlaces.keySet().stream()
+                .filter(each -> each.entityType.equals(entityType))
+                .map(each -> stateCodec(each.type))
+                .toList();
+    }
 }

@@ -9,7 +9,11 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.builds.Unreadable;
+import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.Stall;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.sharding.internal.PartWorker;
 import io.muster.service.sharding.internal.ShardLeader;
 import java.lang.System.Logger.Level;
@@ -33,6 +37,7 @@ final class EntityWorker implements PartWorker {
     private static final int CROWDED = 9_000;
 
     private static final int UNKNOWN_NAMES_MAX = 100;
+    private static final int EXAMINED_MAX = 1000;
     private static final Duration HOLD = Duration.ofSeconds(2);
 
     private final ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader;
@@ -58,6 +63,18 @@ final class EntityWorker implements PartWorker {
         this.host = leader.node().host();
         this.direct = new DirectCalls(this);
         this.nested = new NestedCalls(this);
+        leader.watchStalls(EntityWorker::failingCalls);
+    }
+
+    private static List<Stall> failingCalls(Inboxes inboxes, long now) {
+        return inboxes.failing(EXAMINED_MAX).stream()
+                .map(message -> new Stall(
+                        WorkKind.ENTITY_CALL,
+                        "entity " + message.call().to().type(),
+                        "method '" + message.call().method() + "' keeps failing: " + Causes.of(message.failure()),
+                        message.call().to() + ": " + message.failure(),
+                        Duration.ofMillis(now - message.queuedAt())))
+                .toList();
     }
 
     ShardLeader<Inboxes, InboxCommand, Inboxes.Receipt> leader() {
@@ -279,13 +296,17 @@ final class EntityWorker implements PartWorker {
     }
 
     private void work(Activation entity, Activation.Job first) throws InterruptedException {
+        DueWork progress =
+                leader.track(WorkKind.ENTITY_CALL, "entity " + entity.address().type());
         for (Activation.Job job = first; job != null; ) {
             boolean completed = false;
             try {
                 leader.code().enter();
+                progress.begin("a call does not return", entity.address().id());
                 job.run();
                 completed = true;
             } finally {
+                progress.end();
                 leader.code().leave();
                 job = finish(entity, job, completed);
             }

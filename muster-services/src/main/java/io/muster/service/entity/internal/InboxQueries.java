@@ -5,6 +5,7 @@ import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.entity.internal.inbox.SavedStates;
+import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardQuery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,12 @@ final class InboxQueries {
 
     record Sizes(List<SavedStates.Size> sizes) {}
 
+    /** Selects the states of a type after an id. */
+    record Following(Address after, int limit) {}
+
+    /** The calls in the inboxes of a shard, and its dead letters. */
+    record Counts(long queued, long dead) {}
+
     /** The calls that a full shard holds at most, before it refuses even those that may free space. */
     private static final int BACKLOG_MAX = 1000;
 
@@ -49,6 +56,25 @@ final class InboxQueries {
             Integer.class,
             Sizes.class,
             (inboxes, limit) -> new Sizes(inboxes.states().largest(limit)));
+
+    static final ShardQuery<Following, Sizes> STATES = ShardQuery.of(
+            Inboxes.PART,
+            "states",
+            Following.class,
+            Sizes.class,
+            (inboxes, page) -> new Sizes(inboxes.states().following(page.after(), page.limit())));
+
+    static final ShardQuery<Address, Bytes> STATE =
+            ShardQuery.of(Inboxes.PART, "state", Address.class, Bytes.class, Inboxes::state);
+
+    static final ShardQuery<Boolean, Counts> COUNTS = ShardQuery.of(
+            Inboxes.PART,
+            "counts",
+            Boolean.class,
+            Counts.class,
+            (inboxes, none) -> new Counts(
+                    (long) inboxes.count(StoredMessage.State.QUEUED) + inboxes.count(StoredMessage.State.RETRYING),
+                    inboxes.count(StoredMessage.State.DEAD)));
 
     static final ShardQuery<Page, Messages> MESSAGES = ShardQuery.of(
             Inboxes.PART,

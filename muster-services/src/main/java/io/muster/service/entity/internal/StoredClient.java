@@ -13,6 +13,7 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
@@ -144,7 +145,7 @@ final class StoredClient {
             return false;
         }
         InboxQueries.Candidate candidate = new InboxQueries.Candidate(
-                call.to(), call.method(), shards.node().host().clock().millis());
+                call.to(), call.method(), LogClock.now(shards.node().host()).toEpochMilli());
         return switch (Objects.requireNonNull(
                 shards.read(shard, Consistency.LINEARIZABLE, InboxQueries.RELIEF, candidate))) {
             case NONE -> false;

@@ -19,6 +19,12 @@ public final class ServiceKeys implements ModuleKeys {
             .describe("Time that running activities, entity calls, singletons, scheduled runs and consumers get to"
                     + " finish at a graceful shutdown. `muster.shutdown.timeout` starts afterwards.");
 
+    public static final ConfigKey<Duration> PROBLEMS_STUCK_AFTER = KEYS.duration(
+                    "muster.problems.stuck-after", "1s", "30d")
+            .byDefault("45s")
+            .describe("Time after which work that is due and makes no progress is"
+                    + " [listed as stuck](problems.md#stuck-work).");
+
     public static final ConfigKey<Optional<String>> MANAGEMENT_ADMIN_TOKEN = KEYS.text("muster.management.admin-token")
             .optional()
             .describe("Bearer token that allows every call of the [management API](management.md), at least 32"

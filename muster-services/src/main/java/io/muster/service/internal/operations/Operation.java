@@ -25,6 +25,7 @@ public enum Operation {
             .verb("%s takes shards")),
     NODE(read("node", "", "Describes this node and all its groups.")),
     PROBLEMS(read("problems", "", "Lists what needs an operator, the most urgent first. It needs no quorum.")),
+    WORK(read("work", "", "Counts the waiting, running and failed work, every ten seconds of the last half hour.")),
     MEMBERS(read("members", "group", "Lists the members as the leader sees them, if it is reachable.")),
     LOAD(read("load", "", "Lists the write and commit counters of the members that answer.")),
     MEMBERS_ADD(change(
@@ -124,6 +125,11 @@ public enum Operation {
     DEAD_LETTERS_DROP(
             change("dead-letters/drop", "id! state", "Deletes a dead letter, or a stored message in another state.")),
     ENTITIES_STATES(read("entities/states", "shard limit", "Lists the largest saved states of entities.")),
+    ENTITIES_LIST(read("entities/list", "type! after limit", "Lists the entities of a type that have a state, by id.")
+            .needs(ADMIN)),
+    ENTITIES_STATE(
+            read("entities/state", "type! id!", "Shows the saved state of an entity, with sensitive values masked.")
+                    .needs(ADMIN)),
     ENTITIES_DELETE_STATE(
             change("entities/delete-state", "type! id!", "Deletes the saved state of an entity permanently.")
                     .verb("the state of %s %s is deleted")),

@@ -10,6 +10,9 @@ public interface OperationSender {
     /** Sends a request, and returns the elements of its response. */
     <T> List<T> list(Class<T> type, Operation.Call call);
 
+    /** Sends a request whose answer is one value. */
+    <T> T value(Class<T> type, Operation.Call call);
+
     /** Sends a change. */
     void run(Operation.Call call);
 }

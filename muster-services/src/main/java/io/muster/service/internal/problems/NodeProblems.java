@@ -63,6 +63,10 @@ final class NodeProblems {
     }
 
     List<ClusterStatus> groups() {
+        return groups(node);
+    }
+
+    static List<ClusterStatus> groups(MusterNode node) {
         List<ClusterStatus> groups = new ArrayList<>();
         for (String name : node.groups()) {
             try {

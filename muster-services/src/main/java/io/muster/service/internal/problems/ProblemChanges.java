@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Decides which problems one node posts to its webhook. A problem must last before it is posted, and must stay away
@@ -33,14 +34,21 @@ public final class ProblemChanges {
 
     /** Returns what to post, given the view at a monotonic time. */
     public List<Change> update(ProblemMonitor.View view, long now) {
+        return update(view, now, problem -> false);
+    }
+
+    /** Like the other {@code update}, and holds back the problems that are expected. */
+    public List<Change> update(ProblemMonitor.View view, long now, Predicate<Problem> expected) {
         List<Change> changes = new ArrayList<>();
         for (Problem problem : view.problems()) {
             if (!tracked.containsKey(problem.identity()) && trackedOfKind(problem) >= TRACKED_PER_KIND) {
                 continue;
             }
             Tracked known = tracked.getOrDefault(problem.identity(), new Tracked(problem, now, now, false));
-            boolean due =
-                    !known.posted() && now - known.firstSeen() >= lastingNanos && isPoster(problem, view.posters());
+            boolean due = !known.posted()
+                    && now - known.firstSeen() >= lastingNanos
+                    && isPoster(problem, view.posters())
+                    && !expected.test(problem);
             if (due) {
                 changes.add(new Change(problem.withoutExample(), false));
             }

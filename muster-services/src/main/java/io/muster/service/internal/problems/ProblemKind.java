@@ -13,6 +13,7 @@ public enum ProblemKind {
     NODE_UNREADY("Node unready", true),
     RELAY_STALLED("Relay stalled", true),
     TASK_NOT_RUNNING("Task not running", true),
+    STUCK_WORK("Stuck work", true),
     BUDGET_FILLING("Budget filling", false),
     SNAPSHOT_FAILING("Snapshot failing", false),
     BACKUP_FAILING("Backup failing", false),
@@ -20,6 +21,8 @@ public enum ProblemKind {
     STRANDED_WORK("Stranded work", false),
     PARKED_WORK("Parked work", false),
     FAILED_WORK("Failed work", false),
+    FAILURE_DROPPED("Failure dropped", false),
+    COMPENSATION_SKIPPED("Compensation skipped", false),
     ENTITY_DEAD_LETTERS("Entity dead letters", false),
     OUTBOX_DEAD_LETTERS("Outbox dead letters", false),
     NODE_WARNING("Node warning", false);

@@ -1,12 +1,14 @@
 package io.muster.service.internal.stalls;
 
 import io.muster.Host;
+import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.budgets.BudgetForecast;
 import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
@@ -14,47 +16,76 @@ import io.muster.service.internal.problems.ProblemSource;
 import io.muster.status.Redaction;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The relays of one node that have work and make no progress. It reports them in the log, in health data and in a
- * metric. This class is thread-safe.
+ * Finds the stuck work of one node. Every kind of work tells how long it has been due without progress, and one rule
+ * turns that into a problem, a metric and a log line. This class is thread-safe.
  */
 public final class Stalls implements ProblemSource {
     /** An election or a backup holds a relay up for less than this. */
-    private static final Duration TOLERATED = Duration.ofSeconds(15);
+    private static final Duration RELAY_LIMIT = Duration.ofSeconds(15);
 
     private static final Duration LOG_EVERY = Duration.ofMinutes(5);
     private static final int REASON_MAX = 300;
+    private static final int LOGGED_MAX = 100;
+    private static final String RELAY_CAUSE = "MUSTER-0868 it makes no progress, and keeps its messages";
+    private static final Comparator<Stall> OLDEST_FIRST = Comparator.comparing(Stall::age, Comparator.reverseOrder())
+            .thenComparing(Stall::subject)
+            .thenComparing(Stall::example);
 
-    private final Map<String, Stall> stalls = new TreeMap<>();
+    private final Set<DueWork> due = ConcurrentHashMap.newKeySet();
+    private final Map<String, DueWork> relays = new ConcurrentHashMap<>();
+    private final List<Supplier<List<Stall>>> sources = new CopyOnWriteArrayList<>();
     private final WaitingWork waiting = new WaitingWork();
     private final BudgetForecast budgets = new BudgetForecast();
-    private volatile @Nullable Host host;
-    private volatile String nodeId = "";
+    private volatile @Nullable Started started;
+    private volatile List<Stall> ofSources = List.of();
 
-    private record Stall(String reason, boolean reported, long nextLog) {}
+    // When to log each stuck subject again. Only the driver uses it.
+    private Map<String, Long> nextLogs = Map.of();
 
-    /** Sets the node's clock, and registers the metric. */
+    private record Started(MusterNode node, Driver driver, Duration limit) {}
+
+    /** Starts to ask the sources, and registers the metrics. */
     public void start(MusterNode node) {
-        host = node.host();
-        nodeId = node.id();
+        Driver driver = new Driver(node.host(), "muster-stalls");
+        started = new Started(node, driver, node.config().get(ServiceKeys.PROBLEMS_STUCK_AFTER));
         node.telemetry().gauge("muster_relays_stalled", () -> stalledRelays().size());
         waiting.start(node);
         if (!node.config().client()) {
+            for (WorkKind kind : WorkKind.values()) {
+                node.telemetry().gauge("muster_work_stalled_seconds{work=\"" + kind.label() + "\"}", () -> all().filter(
+                                stall -> stall.kind() == kind)
+                        .mapToLong(stall -> stall.age().toSeconds())
+                        .max()
+                        .orElse(0));
+            }
             budgets.start(node);
+            driver.start(this::step);
         }
     }
 
     /** Stops the background work of the parts. */
     public void stop() {
+        started().driver.stop();
         waiting.stop();
         budgets.stop();
+    }
+
+    private Started started() {
+        return Objects.requireNonNull(started, "the node has not started");
     }
 
     /** Returns the forecast of the budgets whose exhaustion would stop new work. */
@@ -67,43 +98,92 @@ public final class Stalls implements ProblemSource {
         return waiting;
     }
 
+    /** Returns the record of work that runs on this node, and is not due yet. */
+    public DueWork track(Host host, WorkKind kind, String subject) {
+        return new DueWork(due, host, kind, subject);
+    }
+
+    /** Asks a source of stored work every second, until the returned action runs. */
+    public Runnable watch(Supplier<List<Stall>> source) {
+        sources.add(source);
+        return () -> sources.remove(source);
+    }
+
     /**
-     * Records that a relay's attempt has failed. It is reported once it has failed for some time without a {@link
-     * #clear}.
+     * Records that a relay's attempt has failed. It stays due until {@link #clear}.
      *
      * @param relay the relay, as a phrase such as "the relay from a to b"
      */
-    public synchronized void failed(String relay, String reason) {
-        Host clock = Objects.requireNonNull(host, "the node has not started");
-        String shown = Names.shown(reason, REASON_MAX);
-        Stall known = stalls.get(relay);
-        if (known == null) {
-            stalls.put(relay, new Stall(shown, false, Waits.deadline(clock, TOLERATED)));
-        } else if (Waits.left(clock, known.nextLog()).isPositive()) {
-            stalls.put(relay, new Stall(shown, known.reported(), known.nextLog()));
-        } else {
-            stalls.put(relay, new Stall(shown, true, Waits.deadline(clock, LOG_EVERY)));
-            Driver.LOG.log(Level.WARNING, describe(relay, shown));
-        }
+    public void failed(WorkKind kind, String relay, String reason) {
+        relays.computeIfAbsent(relay, name -> track(started().node.host(), kind, name))
+                .heldUp(RELAY_CAUSE, Names.shown(reason, REASON_MAX));
     }
 
     /** Records that a relay has made progress, has no work, or no longer runs on this node. */
-    public synchronized void clear(String relay) {
-        stalls.remove(relay);
+    public void clear(String relay) {
+        Optional.ofNullable(relays.remove(relay)).ifPresent(DueWork::end);
+    }
+
+    private Stream<Stall> all() {
+        return Stream.concat(due.stream().map(DueWork::stall), ofSources.stream());
+    }
+
+    /** The rule. */
+    private List<Stall> stuck() {
+        return all().filter(stall -> stall.age().compareTo(stall.kind().isRelay() ? RELAY_LIMIT : started().limit) >= 0)
+                .sorted(OLDEST_FIRST)
+                .toList();
+    }
+
+    private Duration step() {
+        ofSources = sources.stream().flatMap(Stalls::ask).toList();
+        Host host = started().node.host();
+        Map<String, Long> next = new HashMap<>();
+        for (Stall stall : stuck()) {
+            if (next.size() < LOGGED_MAX && !next.containsKey(stall.subject())) {
+                Long at = nextLogs.get(stall.subject());
+                if (at == null || !Waits.left(host, at).isPositive()) {
+                    at = Waits.deadline(host, LOG_EVERY);
+                    Driver.LOG.log(Level.WARNING, describe(stall));
+                }
+                next.put(stall.subject(), at);
+            }
+        }
+        nextLogs = next;
+        return Driver.IDLE;
+    }
+
+    private static Stream<Stall> ask(Supplier<List<Stall>> source) {
+        try {
+            return source.get().stream();
+        } catch (MusterException e) {
+            // A group that cannot be read is a problem of its node.
+            return Stream.empty();
+        }
     }
 
     /** Returns a message for each relay that is stalled now, and for the work that waits for other code. */
     public List<String> reported() {
-        List<String> all = new ArrayList<>(stalledRelays());
-        all.addAll(waiting.reported());
-        return List.copyOf(all);
+        return Stream.concat(stalledRelays().stream(), waiting.reported().stream())
+                .toList();
+    }
+
+    private List<String> stalledRelays() {
+        return started == null
+                ? List.of()
+                : stuck().stream()
+                        .filter(stall -> stall.kind().isRelay())
+                        .map(Stalls::describe)
+                        .sorted()
+                        .toList();
     }
 
     @Override
     public void findProblems(Findings findings) {
-        findings.addOwn("relays", this::stalledProblems);
+        findings.addOwn(
+                "stuck work", () -> stuck().stream().map(Stalls::problem).toList());
         findings.addOwn("budgets", () -> budgets.exhausting().stream()
-                .map(each -> ProblemKind.BUDGET_FILLING.onNode(nodeId, each.budget(), each.message()))
+                .map(each -> ProblemKind.BUDGET_FILLING.onNode(started().node.id(), each.budget(), each.message()))
                 .toList());
         findings.addOwn("waiting work", () -> waiting.namesByCause().entrySet().stream()
                 .map(cause -> ProblemKind.STRANDED_WORK.inCluster(
@@ -114,25 +194,22 @@ public final class Stalls implements ProblemSource {
                 .toList());
     }
 
-    private synchronized List<Problem> stalledProblems() {
-        return stalls.entrySet().stream()
-                .filter(stall -> stall.getValue().reported())
-                .map(stall -> ProblemKind.RELAY_STALLED.inCluster(
-                        stall.getKey(),
-                        "MUSTER-0868 it makes no progress, and keeps its messages",
-                        1,
-                        stall.getValue().reason()))
-                .toList();
+    private static Problem problem(Stall stall) {
+        return stall.kind().isRelay()
+                ? ProblemKind.RELAY_STALLED.inCluster(stall.subject(), stall.cause(), 1, stall.example())
+                : ProblemKind.STUCK_WORK.inCluster(stall.subject(), stall.cause(), 1, details(stall));
     }
 
-    private synchronized List<String> stalledRelays() {
-        return stalls.entrySet().stream()
-                .filter(stall -> stall.getValue().reported())
-                .map(stall -> describe(stall.getKey(), stall.getValue().reason()))
-                .toList();
+    private static String details(Stall stall) {
+        return "no progress for " + stall.age().toSeconds() + " s"
+                + (stall.example().isEmpty() ? "" : ": " + stall.example());
     }
 
-    private static String describe(String relay, String reason) {
-        return "MUSTER-0868 " + relay + " makes no progress, and keeps its messages: " + reason;
+    private static String describe(Stall stall) {
+        return stall.kind().isRelay()
+                ? "MUSTER-0868 " + stall.subject() + " makes no progress, and keeps its messages: " + stall.example()
+                : Names.shown(
+                        "MUSTER-0991 " + stall.subject() + " is stuck: " + stall.cause() + "; " + details(stall),
+                        3 * REASON_MAX);
     }
 }

@@ -9,23 +9,27 @@ import io.muster.service.internal.coordination.LockCommand;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Expires, on the leader, the leases that have not been renewed for their time to live. It measures on its monotonic
- * clock from when it first saw a renewal, which is never before the holder sent it.
+ * Expires the leases that have not been renewed for their time to live. Each member measures on its monotonic clock
+ * from when it first saw a renewal, which is never before the holder sent it. A new leader therefore starts no deadline
+ * again. A follower acts only if the leader is late, as one is that has just started.
  */
 final class LeaseExpirer {
     private static final int CHECKS_PER_TTL = 30;
+    private static final int FOLLOWER_GRACE_DIVISOR = 3;
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final LockTable table;
     private final Duration period;
     private final LongAdder expired;
     private final Map<Long, Seen> seen = new HashMap<>();
-    private long term;
 
-    private record Seen(long renewals, long deadline) {}
+    private record Seen(
+            long renewals, long deadline, @Nullable CompletableFuture<?> expiry) {}
 
     LeaseExpirer(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, Duration ttl) {
         this.group = group;
@@ -35,17 +39,10 @@ final class LeaseExpirer {
     }
 
     Duration step() {
-        long leading = group.leadingTerm();
-        if (leading != term) {
-            // Holders could not renew without a leader, so each gets a full time to live.
-            seen.clear();
-            term = leading;
-        }
+
         Map<Long, LockTable.LeaseRow> leases = group.local(table::leases);
         seen.keySet().retainAll(leases.keySet());
-        if (leading != 0) {
-            leases.forEach(this::check);
-        }
+        leases.forEach(this::check);
         return leases.isEmpty() ? Driver.IDLE : period;
     }
 
@@ -53,10 +50,22 @@ final class LeaseExpirer {
         Seen last = seen.get(id);
         if (last == null || last.renewals() != lease.renewals()) {
             long deadline = Waits.deadline(group.host(), Duration.ofMillis(lease.ttlMillis()));
-            seen.put(id, new Seen(lease.renewals(), deadline));
-        } else if (group.host().nanoTime() - last.deadline() >= 0) {
-            CoordinationReply reply = group.call(new LockCommand.Expire(id, lease.renewals()));
-            expired.add(reply instanceof CoordinationReply.Done ? 1 : 0);
+            seen.put(id, new Seen(lease.renewals(), deadline, null));
+            return;
+        }
+        long grace = group.leadingTerm() > 0
+                ? 0
+                : Duration.ofMillis(lease.ttlMillis()).toNanos() / FOLLOWER_GRACE_DIVISOR;
+        if (group.host().nanoTime() - last.deadline() >= grace
+                && (last.expiry() == null || last.expiry().isDone())) {
+            seen.put(
+                    id,
+                    new Seen(
+                            last.renewals(),
+                            last.deadline(),
+                            group.submit(new LockCommand.Expire(id, lease.renewals()))
+                                    .thenAccept(
+                                            reply -> expired.add(reply instanceof CoordinationReply.Done ? 1 : 0))));
         }
     }
 }

@@ -48,6 +48,9 @@ public final class ManagementApi {
             "jobs.js",
             "beans.js",
             "problems.js",
+            "chart.js",
+            "work.js",
+            "entities.js",
             "selection.js",
             "letters.js",
             "stored-schedules.js");
@@ -70,6 +73,7 @@ public final class ManagementApi {
     private final RateLimit refusals;
     private final @Nullable RateLimit reads;
     private final AutoCloseable listener;
+    private final WorkTrend trend;
     private final AtomicLong unlogged = new AtomicLong();
 
     /**
@@ -100,8 +104,11 @@ public final class ManagementApi {
         reads = readsPerMinute == 0 ? null : new RateLimit(node.host()::nanoTime, readsPerMinute);
         listener = node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
 
+        trend = new WorkTrend(services);
         List<Route> all = new ArrayList<>();
         if (!node.config().client()) {
+            trend.start();
+            all.add(Route.list(Operation.WORK, WorkTrend.Sample.class, in -> trend.samples()));
             all.addAll(new ClusterRoutes(services, started).routes());
             all.addAll(new ServiceRoutes(services).routes());
             all.addAll(new InspectionRoutes(services).routes());
@@ -147,6 +154,7 @@ public final class ManagementApi {
 
     /** Stops recording events. */
     public void stop() {
+        trend.stop();
         try {
             listener.close();
         } catch (Exception e) {

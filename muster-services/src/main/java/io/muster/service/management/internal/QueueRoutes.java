@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
 import io.muster.service.Services;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.management.QueueOperations;
@@ -80,7 +81,7 @@ record QueueRoutes(Supplier<Services> services) {
     }
 
     private QueueOperations.QueueInfo shown(QueueStatus queue) {
-        Instant now = services.get().node().host().clock().instant();
+        Instant now = LogClock.now(services.get().node().host());
         QueueLimits limits = queue.limits().orElse(QueueLimits.NONE);
         return new QueueOperations.QueueInfo(
                 queue.name(),

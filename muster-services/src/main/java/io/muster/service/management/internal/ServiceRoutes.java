@@ -5,6 +5,7 @@ import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
+import io.muster.service.entity.internal.EntityInspection;
 import io.muster.service.entity.internal.MessageSecrets;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
@@ -124,14 +125,23 @@ record ServiceRoutes(Services services) {
         return List.of(
                 Route.list(Operation.ENTITIES_STATES, SavedState.class, in -> entities()
                         .largestStates(in.text("shard"), in.number("limit", 100))),
+                Route.list(Operation.ENTITIES_LIST, SavedState.class, in -> new EntityInspection(entities())
+                        .list(in.text("type"), in.text("after"), in.number("limit", 100))),
+                Route.of(Operation.ENTITIES_STATE, EntityInspection.Shown.class, in -> new EntityInspection(entities())
+                        .state(in.text("type"), in.text("id"))
+                        .orElseThrow(() -> noState(in))),
                 Route.change(Operation.ENTITIES_DELETE_STATE, in -> {
                     if (!entities().deleteState(in.text("type"), in.text("id"))) {
-                        throw new Rejection(
-                                404,
-                                in.text("type") + " '" + in.text("id")
-                                        + "' has no saved state: list the states for their types and ids");
+                        throw noState(in);
                     }
                 }));
+    }
+
+    private static Rejection noState(Arguments in) {
+        return new Rejection(
+                404,
+                in.text("type") + " '" + in.text("id")
+                        + "' has no saved state: list the states for their types and ids");
     }
 
     private static StoredMessage.State state(Arguments in) {

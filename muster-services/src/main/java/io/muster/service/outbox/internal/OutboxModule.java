@@ -14,6 +14,7 @@ import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.outbox.Outbox;
 import io.muster.service.schedule.ClusterSingletons;
 import io.muster.service.schedule.SingletonContext;
@@ -158,7 +159,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
                 nextSurvey = Waits.deadline(on.host(), SURVEY_EVERY);
             }
         } catch (ServiceException e) {
-            stalls.failed(RELAY, e.getMessage());
+            stalls.failed(WorkKind.OUTBOX, RELAY, e.getMessage());
         }
         return Driver.IDLE;
     }
@@ -185,7 +186,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         OutboxTable.Oldest oldest = next.oldest();
         survey = next;
         if (oldest != null && before != null && oldest.id().equals(before.id())) {
-            stalls.failed(RELAY, oldest.text());
+            stalls.failed(WorkKind.OUTBOX, RELAY, oldest.text());
         } else {
             stalls.clear(RELAY);
         }

@@ -1,6 +1,7 @@
 package io.muster.service.queue.internal;
 
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardQuery;
@@ -51,7 +52,7 @@ final class QueueGauges {
                 long oldest = load(queue).oldest();
                 return oldest == 0
                         ? 0
-                        : Math.max(0, client.node().host().clock().millis() - oldest) / 1000;
+                        : Math.max(0, LogClock.now(client.node().host()).toEpochMilli() - oldest) / 1000;
             });
         }
     }

@@ -236,10 +236,12 @@ final class ScheduleLoop {
             return;
         }
         RunContext context = new RunContext(tenure, run);
+        registration.runningSince().set(LogClock.now(group.host()));
         Throwable failure = context.attempt(() -> {
             registration.task().run(context);
             return null;
         });
+        registration.runningSince().set(null);
         if (tenure.aborted()) {
             // The run may be incomplete, so the next holder decides about it.
             return;

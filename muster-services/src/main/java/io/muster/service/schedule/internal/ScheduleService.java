@@ -3,6 +3,7 @@ package io.muster.service.schedule.internal;
 import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Wakeup;
@@ -10,6 +11,7 @@ import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.internal.query.ServiceQuery;
+import io.muster.service.internal.stalls.Stall;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.Campaign;
 import io.muster.service.lock.internal.LockService;
@@ -28,6 +30,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterSchedules}. The holder of a schedule's lock runs a {@link ScheduleLoop}. */
 public final class ScheduleService implements ClusterSchedules {
@@ -44,7 +48,8 @@ public final class ScheduleService implements ClusterSchedules {
     private final Runnable unsubscribe;
 
     /** A schedule for which this node is a candidate. The signal tells its loop to read the state again. */
-    record Registration(Schedule schedule, ScheduledTask task, Wakeup changed) {}
+    record Registration(
+            Schedule schedule, ScheduledTask task, Wakeup changed, AtomicReference<@Nullable Instant> runningSince) {}
 
     /** The stored state of a schedule. */
     record Stored(
@@ -111,7 +116,8 @@ public final class ScheduleService implements ClusterSchedules {
         Registration made = new Registration(
                 Objects.requireNonNull(schedule, "schedule"),
                 scoped(Objects.requireNonNull(task, "task")),
-                new Wakeup(group.host()));
+                new Wakeup(group.host()),
+                new AtomicReference<>());
         if (!group.fits(new TaskCommand.Redeclare(stored, Long.MAX_VALUE, schedule.toString(), true, Long.MAX_VALUE))) {
             throw new IllegalArgumentException("the name and the times of schedule '" + Names.shown(name, 40)
                     + "' exceed muster.limits.command-size: shorten them, or raise it");
@@ -275,5 +281,22 @@ public final class ScheduleService implements ClusterSchedules {
     void stop() {
         unsubscribe.run();
         deletions.stop();
+    }
+
+    /** Returns the schedules that this node holds whose runs fail, or whose run holds up the next occurrence. */
+    List<Stall> stalls() {
+        return registered.isEmpty()
+                ? List.of()
+                : group.local(() -> registered.entrySet().stream()
+                        .filter(each -> state.locks()
+                                .holder(each.getKey())
+                                .filter(holder ->
+                                        holder.node().equals(group.node().id()))
+                                .isPresent())
+                        .flatMap(each ->
+                                ScheduleStall.of(
+                                        state.tasks(), each.getKey(), each.getValue(), LogClock.now(group.host()))
+                                        .stream())
+                        .toList());
     }
 }

@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.UserFailures;
@@ -95,7 +96,7 @@ final class SingletonService implements ClusterSingletons {
         if (last != null) {
             Duration backoff = BACKOFF.after(last.failures());
             Instant until = Instant.ofEpochMilli(last.time()).plus(backoff);
-            tenure.sleep(Waits.min(backoff, Duration.between(host.clock().instant(), until)));
+            tenure.sleep(Waits.min(backoff, Duration.between(LogClock.now(host), until)));
         }
         if (tenure.cancelled()) {
             return;

@@ -2,6 +2,7 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Consistency;
 import io.muster.ServiceException;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.coordination.CoordinationCommand;
@@ -54,7 +55,7 @@ public final class TaskInventory {
 
     private TaskStatus status(Kind kind, String stored) {
         Optional<String> node = state.locks().holder(stored).map(Holder::node);
-        Instant now = group.host().clock().instant();
+        Instant now = LogClock.now(group.host());
         State found;
         if (state.tasks().control(stored).paused()) {
             found = State.PAUSED;

@@ -9,6 +9,7 @@ import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
@@ -24,6 +25,7 @@ public final class TaskModule implements ServiceModule {
     private final ServiceState<CoordinationCommand, CoordinationReply> handler =
             new ServiceState<>("locks", CoordinationCommand.class, CoordinationReply.class, state);
     private final CallContexts contexts;
+    private final Stalls stalls;
     private volatile @Nullable Running running;
 
     private record Running(
@@ -35,7 +37,8 @@ public final class TaskModule implements ServiceModule {
             TimerDriver timers) {}
 
     /** Creates the module, which runs the application's code in the scope of the given contexts. */
-    public TaskModule(CallContexts contexts) {
+    public TaskModule(CallContexts contexts, Stalls stalls) {
+        this.stalls = stalls;
         this.contexts = contexts;
     }
 
@@ -56,7 +59,8 @@ public final class TaskModule implements ServiceModule {
                 new ScheduleService(group, state, locks, contexts),
                 new TaskInventory(group, state),
                 stopUpgrade,
-                TimerDriver.start(group, new TaskCommand.Tick()));
+                TimerDriver.start(group, new TaskCommand.Tick(), stalls));
+        var unused = stalls.watch(running().schedules()::stalls);
     }
 
     private Running running() {

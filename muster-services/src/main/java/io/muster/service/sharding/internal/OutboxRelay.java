@@ -4,6 +4,7 @@ import io.muster.CommandRejectedException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -64,7 +65,10 @@ final class OutboxRelay {
                     && target.number() < shards.layout().count(target.group())) {
                 step(target, route, now);
             } else {
-                stalls.failed(route.name, "this node lacks that shard; configure the same shard groups on all nodes");
+                stalls.failed(
+                        WorkKind.RELAY,
+                        route.name,
+                        "this node lacks that shard; configure the same shard groups on all nodes");
             }
         }
         routes.forEach((target, route) -> {
@@ -95,7 +99,7 @@ final class OutboxRelay {
             if (failure == null) {
                 stalls.clear(route.name);
             } else {
-                stalls.failed(route.name, failure);
+                stalls.failed(WorkKind.RELAY, route.name, failure);
                 route.sentBytes = 0;
                 route.notBefore = now + Driver.AFTER_REFUSAL.toNanos();
             }

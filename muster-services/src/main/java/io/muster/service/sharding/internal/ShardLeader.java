@@ -6,9 +6,16 @@ import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.Stall;
+import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +37,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     private final ShardTenure tenure;
     private final ShardPart<P, C, R> part;
     private final AttemptGate gate;
+    private final Stalls stalls;
 
     /** Code on a thread of the leader. An {@link InterruptedException} ends it silently. */
     public interface Task {
@@ -43,7 +51,8 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         void close();
     }
 
-    ShardLeader(ShardTenure tenure, ShardPart<P, C, R> part, AttemptGate gate) {
+    ShardLeader(ShardTenure tenure, ShardPart<P, C, R> part, AttemptGate gate, Stalls stalls) {
+        this.stalls = stalls;
         this.tenure = tenure;
         this.part = part;
         this.gate = gate;
@@ -52,6 +61,17 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     /** Returns the node. */
     public MusterNode node() {
         return tenure.shards().node();
+    }
+
+    /** Returns the record of the progress of work that this leader runs. */
+    public DueWork track(WorkKind kind, String subject) {
+        return stalls.track(node().host(), kind, subject);
+    }
+
+    /** Reports the stalls in the state while this node leads. The source also gets the log time in milliseconds. */
+    public void watchStalls(BiFunction<P, Long, List<Stall>> source) {
+        onEnd(stalls.watch(() ->
+                read(state -> source.apply(state, LogClock.now(node().host()).toEpochMilli()))));
     }
 
     /** Returns the shard. */

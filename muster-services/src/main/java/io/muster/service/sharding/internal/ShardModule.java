@@ -183,7 +183,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
     public <P extends PartLogic<C, R>, C, R> void lead(
             ShardPart<P, C, R> part, Function<ShardLeader<P, C, R>, PartWorker> workers) {
         Started now = started();
-        factories.put(part.name(), tenure -> workers.apply(new ShardLeader<>(tenure, part, now.gate())));
+        factories.put(part.name(), tenure -> workers.apply(new ShardLeader<>(tenure, part, now.gate(), stalls)));
         now.runners().values().forEach(ShardRunner::wake);
     }
 

@@ -183,7 +183,7 @@ final class ShardRunner {
         ShardTenure tenure = new ShardTenure(shards, id, term, begun.value(), driver::wake);
         running = new Running(
                 tenure,
-                shards.startTimers(id),
+                shards.startTimers(id, stalls),
                 new OutboxRelay(shards, id, stalls, driver::wake),
                 new ConcurrentSkipListMap<>());
         if (suspended) {

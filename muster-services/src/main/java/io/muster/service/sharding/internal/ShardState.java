@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The command level that the shards reach by themselves. */
-    static final int LEVEL = 4;
+    static final int LEVEL = 5;
 
     /** Leaves room for a billion numbers in each second between two recoveries. */
     private static final int NUMBER_BITS = 30;

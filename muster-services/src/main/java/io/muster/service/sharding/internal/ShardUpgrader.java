@@ -41,7 +41,7 @@ final class ShardUpgrader {
         if (level2 && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
             return ShardState.LEVEL;
         }
-        return level2 ? 2 : 1;
+        return level2 && current < 4 && allConfirm(4, Duration.ZERO) ? 4 : level2 ? 2 : 1;
     }
 
     /** A node of command level 1 cannot join after such a recovery, so an absent member must not delay level 2. */

@@ -2,6 +2,7 @@ package io.muster.service.sharding.internal;
 
 import io.muster.Consistency;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,7 @@ final class ShardUsages {
     }
 
     ShardUsage of(ShardState state) {
-        return state.usage(shards.maxBytes(), shards.node().host().clock().millis());
+        return state.usage(shards.maxBytes(), LogClock.now(shards.node().host()).toEpochMilli());
     }
 
     /** Returns the usage of this node's replica, which is empty if there is none. */

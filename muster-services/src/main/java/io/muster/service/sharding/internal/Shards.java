@@ -20,6 +20,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.stalls.Stalls;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -279,8 +280,8 @@ final class Shards {
                 : Optional.ofNullable(node.glance(id.name()).leaderId());
     }
 
-    TimerDriver startTimers(ShardId id) {
-        return TimerDriver.start(replica(id).group(), new ShardCommand.Tick());
+    TimerDriver startTimers(ShardId id, Stalls stalls) {
+        return TimerDriver.start(replica(id).group(), new ShardCommand.Tick(), stalls);
     }
 
     /** Wakes waiting callers for as long as the node runs, and passes all other notices on. */

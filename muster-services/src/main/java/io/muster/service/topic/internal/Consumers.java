@@ -1,6 +1,6 @@
 package io.muster.service.topic.internal;
 
-import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.Subscription;
@@ -13,17 +13,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Consumers {
     private final LockService locks;
     private final HandlerScope scope;
-    private final WaitingWork waiting;
+    private final Stalls stalls;
     private final List<Running> all = new CopyOnWriteArrayList<>();
 
-    Consumers(LockService locks, HandlerScope scope, WaitingWork waiting) {
-        this.waiting = waiting;
+    Consumers(LockService locks, HandlerScope scope, Stalls stalls) {
+        this.stalls = stalls;
         this.locks = locks;
         this.scope = scope;
     }
 
-    WaitingWork waiting() {
-        return waiting;
+    Stalls stalls() {
+        return stalls;
     }
 
     HandlerScope scope() {

@@ -9,6 +9,9 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.lock.Held;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.TopicMessage;
@@ -37,6 +40,7 @@ final class DurableConsumer<T> {
     private final MessageHandler<TopicMessage<T>> handler;
     private final ServiceGroup<TopicCommand, TopicReply> group;
     private final Wakeup wakeup;
+    private final DueWork progress;
     private Duration retry = RETRY_MIN;
 
     DurableConsumer(DurableView<T> topic, String name, MessageHandler<TopicMessage<T>> handler) {
@@ -45,6 +49,9 @@ final class DurableConsumer<T> {
         this.handler = handler;
         this.group = topic.group();
         this.wakeup = new Wakeup(group.host());
+        this.progress = topic.consumers()
+                .stalls()
+                .track(group.host(), WorkKind.CONSUMER, "consumer " + topic.name() + "/" + name);
     }
 
     String topic() {
@@ -74,12 +81,14 @@ final class DurableConsumer<T> {
                 try {
                     more = (more || group.local(this::hasWork)) && deliver(held, interrupted);
                     if (!more) {
+                        progress.end();
                         wakeup.await(Driver.IDLE);
                     }
                 } catch (InterruptedException e) {
                     throw e;
                 } catch (Unreadable newer) {
-                    WaitingWork waiting = topic.consumers().waiting();
+                    progress.end();
+                    WaitingWork waiting = topic.consumers().stalls().waiting();
                     waiting.report(
                             "consumer '" + name + "' of topic '" + topic.name() + "'",
                             lockName(),
@@ -92,6 +101,11 @@ final class DurableConsumer<T> {
                         return;
                     }
                 } catch (Exception e) {
+                    if (e instanceof HandlerFailure) {
+                        String failure = UserFailures.describe(Objects.requireNonNull(e.getCause()));
+                        progress.heldUp(
+                                "its handler keeps failing: " + Causes.of(failure), e.getMessage() + ": " + failure);
+                    }
                     log(e);
                     Waits.done(group.host(), lost, retry);
                     retry = (e instanceof HandlerFailure ? HANDLER_RETRY : OTHER_RETRY).next(retry);
@@ -99,6 +113,8 @@ final class DurableConsumer<T> {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            progress.end();
         }
     }
 
@@ -134,7 +150,9 @@ final class DurableConsumer<T> {
             while (handled < page.messages().size()
                     && held.valid()
                     && Waits.left(group.host(), deadline).isPositive()) {
+                progress.begin("its handler does not return", "offset " + page.offset(handled));
                 handle(page, handled);
+                progress.end();
                 if (interrupted.getAsBoolean()) {
                     // The handler may have answered the interrupt by returning, with its work half done.
                     break;

@@ -8,6 +8,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
@@ -103,7 +104,7 @@ final class EventRelay {
                     group.read(Consistency.LOCAL, Driver.IDLE, () -> outbox.after(target, relayed));
             return !events.isEmpty() && send(target, events);
         } catch (MusterException e) {
-            stalls.failed(describe(target), e.getMessage());
+            stalls.failed(WorkKind.RELAY, describe(target), e.getMessage());
             return false;
         }
     }
@@ -120,7 +121,7 @@ final class EventRelay {
             outbox.after(target, events.getLast().position());
             return true;
         }
-        stalls.failed(describe(target), reply.kind() + ": " + reply.text());
+        stalls.failed(WorkKind.RELAY, describe(target), reply.kind() + ": " + reply.text());
         if (refused.put(target.topic(), Waits.deadline(topics.host(), Driver.IDLE)) == null) {
             Driver.LOG.log(
                     Level.WARNING,

@@ -66,11 +66,11 @@ public final class TopicModule implements ServiceModule, Topics {
     @Override
     public synchronized void start(MusterNode node) {
         ServiceGroup<TopicCommand, TopicReply> group = new ServiceGroup<>(node, TopicState.GROUP, handler);
-        Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts), stalls.waiting());
+        Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts), stalls);
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
                 group.startUpgrade(new TopicCommand.Upgrade()),
-                TimerDriver.start(group, new TopicCommand.Tick())::stop,
+                TimerDriver.start(group, new TopicCommand.Tick(), stalls)::stop,
                 group.subscribe(consumers::onNotice, consumers::wakeAll),
                 consumers::stop,
                 hub::stop));

@@ -6,6 +6,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.ProblemSource;
+import io.muster.service.internal.problems.WorkCounts;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.StoredSchedules;
@@ -126,6 +127,11 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     /** Returns the cause of an execution's failure, as the list of problems has it. */
     public String causeOf(WorkflowInfo info) {
         return started().problems().causeOf(info);
+    }
+
+    /** Counts the executions of the built-in engine. */
+    public WorkCounts counts() {
+        return started().problems().counts();
     }
 
     /** Returns the callers' view. */

@@ -29,6 +29,15 @@ public final class Refusals {
                         + " muster.workflow.when-full=refuse");
     }
 
+    /** Returns the exception for an execution that has lost its steps, and kept its result. */
+    public static ServiceException historyEvicted(String type, String key) {
+        return new ServiceException(
+                "MUSTER-0987",
+                ServiceException.Reason.NOT_FOUND,
+                "a full shard has evicted the history of workflow " + type + "/" + key
+                        + ", and has kept its result. To keep histories longer, raise muster.shard.max-bytes");
+    }
+
     /** Returns the exception for a start with another input. */
     public static ServiceException conflict(String type, String key) {
         return new ServiceException(

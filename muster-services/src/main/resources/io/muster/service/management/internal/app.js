@@ -1,43 +1,18 @@
 // The dashboard: its frame and its simpler views.
 import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
 import { beanData } from './beans.js';
+import { chart } from './chart.js';
+import { entities } from './entities.js';
 import { execution } from './execution.js';
 import { jobs } from './jobs.js';
 import { deadLetters, outbox } from './letters.js';
 import { remedy, showProblems } from './problems.js';
 import { queues } from './queues.js';
 import { storedSchedules } from './stored-schedules.js';
+import { showWork } from './work.js';
 import { workflows } from './workflows.js';
 
 const SAMPLES = 60;
-
-function shape(tag, attributes, ...children) {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  Object.entries(attributes).forEach(([name, value]) => made.setAttribute(name, value));
-  made.append(...children);
-  return made;
-}
-
-function chart(id, points, unit) {
-  const format = value => value.toLocaleString([], { maximumSignificantDigits: 3 }) + unit;
-  const most = Math.max(1, ...points.map(point => point.value));
-  const step = 10 ** Math.floor(Math.log10(most));
-  const top = Math.ceil(most / step) * step;
-  const now = performance.now();
-  const x = at => Math.max(52, 590 - (now - at) / 1000 / SAMPLES * 538).toFixed(1);
-  const y = value => (118 - value / top * 110).toFixed(1);
-  const line = points.map(point => x(point.at) + ',' + y(point.value)).join(' ');
-  show(id, shape('svg', { viewBox: '0 0 592 138', role: 'img', 'aria-label': id + ' in the last minute' },
-    ...[0, top / 2, top].flatMap(value => [
-      shape('line', { x1: 52, x2: 590, y1: y(value), y2: y(value) }),
-      shape('text', { x: 44, y: +y(value) + 4, 'text-anchor': 'end' }, format(value))]),
-    shape('text', { x: 52, y: 135 }, '1 min ago'),
-    shape('text', { x: 590, y: 135, 'text-anchor': 'end' }, 'now'),
-    shape('polygon', { points: points.length ? `${x(points[0].at)},118 ${line} ${x(points.at(-1).at)},118` : '' }),
-    shape('polyline', { points: line })));
-  const last = points.at(-1);
-  byId(id + '-now').textContent = last && now - last.at < 3000 ? format(last.value) : '–';
-}
 
 /** Adds up the growth of each node's counters. A node that is new or has restarted counts from its next sample. */
 function growth(before, after, field) {
@@ -143,7 +118,7 @@ async function overview() {
   // The problems and the members need no quorum, so they are shown even if another call fails.
   const rest = Promise.all([call('shards'), call('placement'), call('releases'), call('events/recent', { after: state.events[0]?.id ?? '' })]);
   rest.catch(() => {});
-  const [problems, members] = await Promise.all([call('problems'), call('members')]);
+  const [problems, members] = await Promise.all([call('problems'), call('members'), call('work').then(showWork)]);
   showProblems(problems);
   show('members', ...members.map(member => memberTile(member, state.node.groups[0], problems)));
   const spare = state.node.failuresTolerated;
@@ -244,6 +219,7 @@ const VIEWS = [
   { id: 'stored-schedules', title: 'Stored schedules', draw: storedSchedules, service: 'workflows' },
   { id: 'schedules', title: 'Schedules', draw: schedules, service: 'locks' },
   { id: 'locks', title: 'Locks', draw: locks, service: 'locks' },
+  { id: 'entities', title: 'Entities', draw: entities, service: 'entities', admin: true },
   { id: 'dead-letters', title: 'Dead letters', draw: deadLetters, service: 'entities' },
   { id: 'outbox', title: 'Outbox', draw: outbox, service: 'outbox' },
   { id: 'config', title: 'Configuration', draw: config },

@@ -121,7 +121,7 @@ function row(run, step, axis) {
 }
 
 function timeline(run, history) {
-  if (!history.length) return [element('p', 'muted', 'No steps are recorded.')];
+  if (!history.length) return [element('p', 'muted', run.steps > 0 && !isOpen(run) ? 'A full shard has evicted the steps.' : 'No steps are recorded.')];
   const steps = history.toSorted((a, b) => a.round - b.round || a.slot - b.slot).slice(-page.steps);
   const rounds = [...new Set(steps.map(step => step.round))];
   const earlier = button('Show earlier steps', '', () => { page.steps += STEPS; refresh(); });

@@ -1,10 +1,26 @@
 // The list of problems on the overview, and the remedies, which are the sections of the manual's page problems.md.
 import { badge, button, byId, element, send, show, table } from './common.js';
+import { showEntities } from './entities.js';
 import { showLetters } from './letters.js';
 import { OTHER_CAUSES } from './selection.js';
 import { showMatching } from './workflows.js';
 
+const VIEWS = { queue: 'queues', consumer: 'locks', singleton: 'locks', schedule: 'schedules', timers: 'overview' };
+
+/** The subject is a type of executions, or a word for the kind of work and its name. */
+function showSubject(subject) {
+  const [word, name] = subject.split(/ (.*)/);
+  if (name === undefined) showMatching({ type: subject, state: '', cause: '' });
+  else if (word === 'entity') showEntities(name);
+  else location.hash = '#/' + (VIEWS[word] ?? (subject.includes('outbox') ? 'outbox' : subject.includes('schedule') ? 'stored-schedules' : 'overview'));
+}
+
 const LISTS = {
+  'stuck-work': showSubject,
+  'stranded-work': showSubject,
+  'task-not-running': showSubject,
+  'relay-stalled': showSubject,
+  'compensation-skipped': type => showMatching({ type, state: 'CANCELLED', cause: '' }),
   'failed-work': (type, cause) => showMatching({ type, state: 'FAILED', cause }),
   'parked-work': (type, cause) => showMatching({ type, state: 'PARKED', cause }),
   'entity-dead-letters': (type, cause) => showLetters('dead-letters', cause),
@@ -33,7 +49,7 @@ export function showProblems(all) {
   show('problem-list', table(problems, 'Nothing needs attention.', {
     Problem: ({ title, critical }) => element('span', 'badge ' + (critical ? 'bad' : 'warn'), title),
     Where: ({ node, subject }) => [node, subject].filter(Boolean).join(' · '),
-    Count: ({ kind, count }) => LISTS[kind] || kind === 'stranded-work' ? count.toLocaleString() : '',
+    Count: ({ kind, count }) => LISTS[kind] || kind === 'failure-dropped' ? count.toLocaleString() : '',
     Cause: ({ cause, example }) => element('div', '', cause,
       example && example !== cause ? Object.assign(element('div', 'muted example', example), { title: example }) : ''),
     '': links,

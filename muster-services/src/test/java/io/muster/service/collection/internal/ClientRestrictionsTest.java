@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.muster.ServiceException;
 import io.muster.config.ClientIds;
 import io.muster.service.collection.ReplicatedMap;
-import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class ClientRestrictionsTest {
             .properties(id -> Set.of("n4", "n5").contains(id) ? Map.of("muster.role", "client") : Map.of())
             .groups(id -> {
                 Map<String, List<String>> claims = Map.of("role", List.of(id.equals("n5") ? "web" : "billing"));
-                modules.put(id, new DataModule(new WaitingWork(), node -> claims));
+                modules.put(id, new DataModule(new Stalls(), node -> claims));
                 return modules.get(id).handlers();
             })
             .onStart(node -> modules.get(ClientIds.nameOf(node.id())).start(node))

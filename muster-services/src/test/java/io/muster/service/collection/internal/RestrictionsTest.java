@@ -7,7 +7,7 @@ import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.service.collection.Change;
 import io.muster.service.collection.ReplicatedMap;
-import io.muster.service.internal.builds.WaitingWork;
+import io.muster.service.internal.stalls.Stalls;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ class RestrictionsTest {
             .nodes(3)
             .property("muster.snapshot.entries", "20")
             .groups(id -> {
-                modules.put(id, new DataModule(new WaitingWork(), node -> claims.get(id)));
+                modules.put(id, new DataModule(new Stalls(), node -> claims.get(id)));
                 return on(id).handlers();
             })
             .onStart(node -> on(node.id()).start(node))

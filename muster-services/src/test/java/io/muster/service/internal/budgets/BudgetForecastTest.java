@@ -77,7 +77,6 @@ class BudgetForecastTest {
         return warnings(0, 600, minute -> {
             SortedMap<String, Long> metrics = new TreeMap<>(Map.of(
                     "muster_idempotency_keys{group=\"g\"}", 1000L * minute,
-                    "muster_idempotency_fill_ppm{group=\"g\"}", 1250L * minute,
                     "muster_idempotency_bytes{group=\"g\"}", 100_000L * minute,
                     "muster_idempotency_used_bytes", 100_000L * minute,
                     "muster_idempotency_budget_bytes", budget));
@@ -86,8 +85,8 @@ class BudgetForecastTest {
     }
 
     @Test
-    void keysAreReportedForTheirGroupAndTheirNodeUnlessACapEvictsThem() {
-        assertEquals(800 - 360, keyWarnings(Map.of(), Long.MAX_VALUE).getFirst(), 1);
+    void keysAreReportedUnlessACapEvictsThem() {
+        assertEquals(List.of(), keyWarnings(Map.of(), 1L << 40));
         assertEquals(700 - 360, keyWarnings(Map.of(), 70_000_000).getFirst(), 1);
         assertEquals(List.of(), keyWarnings(Map.of("muster.idempotency.max", "650000"), 70_000_000));
     }

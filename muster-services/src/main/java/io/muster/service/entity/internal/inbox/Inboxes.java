@@ -38,6 +38,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     /** The reply to a deletion of a state that a running call could save again. */
     public static final Receipt BUSY = new Receipt("", -1);
 
+    private static final long POSITIONS_PER_MILLI = 1024;
     private static final Duration DEAD_KEPT = Duration.ofDays(14);
     private static final Receipt NONE = new Receipt("", 0);
     private static final Receipt CHANGED = new Receipt("", 1);
@@ -83,6 +84,11 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         /** Returns whether the message is neither delayed nor dead. */
         public boolean inInbox() {
             return state == StoredMessage.State.QUEUED || state == StoredMessage.State.RETRYING;
+        }
+
+        /** Returns the log time at which the message entered its inbox. */
+        public long queuedAt() {
+            return position / POSITIONS_PER_MILLI;
         }
     }
 
@@ -210,7 +216,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
 
     /** Positions follow log time, so that no id is drawn again after a restore: a database may still know it. */
     private long nextPosition(PartContext<?> context) {
-        lastPosition.set(Math.max(lastPosition.value() + 1, now(context) * 1024));
+        lastPosition.set(Math.max(lastPosition.value() + 1, now(context) * POSITIONS_PER_MILLI));
         return lastPosition.value();
     }
 
@@ -397,6 +403,15 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return ids(state).tailSet(after, false).stream()
                 .map(messages::require)
                 .filter(filter)
+                .limit(limit)
+                .toList();
+    }
+
+    /** Returns the messages at the head of an inbox whose delivery has failed repeatedly. */
+    public List<Message> failing(int limit) {
+        return inboxes.values().stream()
+                .map(inbox -> inbox.firstEntry().getValue())
+                .filter(message -> message.failures() >= 2)
                 .limit(limit)
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.muster.service.sharding.internal.PartTables;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,5 +98,19 @@ public final class SavedStates {
                 .sorted(Comparator.comparingInt(Size::bytes).reversed().thenComparing(Size::of))
                 .limit(limit)
                 .toList();
+    }
+
+    /** Returns the first states of a type whose ids follow one. */
+    public List<Size> following(Address after, int limit) {
+        TreeMap<Address, Size> first = new TreeMap<>();
+        states.rows().forEach((address, state) -> {
+            if (address.type().equals(after.type()) && address.compareTo(after) > 0) {
+                first.put(address, new Size(address, state.size()));
+                if (first.size() > limit) {
+                    first.pollLastEntry();
+                }
+            }
+        });
+        return List.copyOf(first.values());
     }
 }

@@ -3,6 +3,7 @@ package io.muster.service.job.internal.schedule;
 import io.muster.MusterException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.stalls.Stalls;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.sharding.internal.PartWorker;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.internal.StoredStart;
@@ -122,7 +123,7 @@ final class ScheduleWorker implements PartWorker {
         if (refusals.isEmpty() || !leader.active()) {
             stalls.clear(subject);
         } else {
-            stalls.failed(subject, refusals.getFirst());
+            stalls.failed(WorkKind.RELAY, subject, refusals.getFirst());
         }
     }
 

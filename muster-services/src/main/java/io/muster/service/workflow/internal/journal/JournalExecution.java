@@ -83,6 +83,9 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         if (history == null) {
             throw engine.missing(key);
         }
+        if (history.entries().isEmpty() && require(JournalQueries.COPY, key).lacksSteps()) {
+            throw Refusals.historyEvicted(key.type(), key.key());
+        }
         return List.copyOf(history.entries());
     }
 

@@ -8,6 +8,7 @@ import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemSource;
+import io.muster.service.internal.problems.WorkCounts;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.WorkflowInfo;
@@ -19,12 +20,15 @@ import io.muster.service.workflow.internal.journal.state.JournalQueries;
 import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.JournalTables;
+import io.muster.service.workflow.internal.journal.state.LossTable;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +57,20 @@ public final class WorkProblems implements ProblemSource {
         for (ShardId shard : shards) {
             findings.addIfHeld("executions in " + shard.name(), () -> client.peek(shard, JournalQueries.COUNTS, true)
                     .map(counts -> find(shard, counts.counts(), findings.wantsCauses())));
+            findings.addIfHeld("losses in " + shard.name(), () -> client.peek(shard, JournalQueries.LOSSES, true)
+                    .map(losses -> losses.rows().entrySet().stream()
+                            .map(row -> problem(row.getKey(), row.getValue()))
+                            .toList()));
         }
+    }
+
+    private static Problem problem(LossTable.Key key, LossTable.Row row) {
+        String example = key.run().key() + " at " + Instant.ofEpochMilli(row.time());
+        return key.kind() == LossTable.Kind.DROPPED
+                ? ProblemKind.FAILURE_DROPPED.inCluster(
+                        key.run().type(), "a failed execution was removed without a repair", row.count(), example)
+                : ProblemKind.COMPENSATION_SKIPPED.inCluster(
+                        key.run().type(), "a cancellation has not compensated all steps", row.count(), example);
     }
 
     private List<Problem> find(ShardId shard, List<WorkflowSearch.Count> counts, boolean causes) {
@@ -128,5 +145,21 @@ public final class WorkProblems implements ProblemSource {
                 .flatMap(page -> page.infos().stream())
                 .limit(limit)
                 .toList();
+    }
+
+    /** Counts the executions of all shards. It needs no quorum. */
+    public WorkCounts counts() {
+        return shards.stream()
+                .flatMap(shard ->
+                        Objects.requireNonNull(client.read(shard, Consistency.LOCAL, JournalQueries.COUNTS, true))
+                                .counts()
+                                .stream())
+                .map(each -> switch (each.state()) {
+                    case WAITING -> new WorkCounts(each.count(), 0, 0);
+                    case RUNNING -> new WorkCounts(0, each.count(), 0);
+                    case FAILED, PARKED -> new WorkCounts(0, 0, each.count());
+                    default -> WorkCounts.NONE;
+                })
+                .reduce(WorkCounts.NONE, WorkCounts::plus);
     }
 }

@@ -212,7 +212,7 @@ public final class Attachments {
         add(key, new Request(id, open.number(), open.hash(), answer));
     }
 
-    SortedMap<Integer, Checkpoint> checkpoints(long serial) {
+    public SortedMap<Integer, Checkpoint> checkpoints(long serial) {
         SortedMap<Integer, Checkpoint> found = new TreeMap<>();
         for (Slot.Key key : checkpointKeys.subSet(new Slot.Key(serial, 0), new Slot.Key(serial + 1, 0))) {
             found.put(key.slot(), checkpoints.require(key));

@@ -160,7 +160,7 @@ public final class ClosedRuns extends Rows {
 
     private void add(RunKey key, JournalTables.Copy copy, boolean listed, @Nullable Terms terms) {
         Execution run = copy.execution();
-        long expires = run.updated() + run.origin().spec().retention();
+        long expires = run.updated() + (terms == null ? run.origin().spec().retention() : terms.retention());
         Bytes body;
         try {
             body = Bytes.of(BODIES.encode(copy));
@@ -174,7 +174,7 @@ public final class ClosedRuns extends Rows {
         }
         Attachments.Kept staying = terms == null ? null : copy.kept().forCallers();
         boolean droppable = !copy.slots().isEmpty() || run.hasDetails() || !Objects.equals(copy.attached(), staying);
-        boolean slims = droppable && terms != null && terms.rank() != Terms.Rank.FAILURE;
+        boolean slims = droppable && terms != null && run.state() != WorkflowState.FAILED;
         int slimSize = slims ? BODIES.size(copy.slim()) : 0;
         Listing listing =
                 new Listing(run.origin().started(), run.extras().given().attributes());

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** The running sums of the closed executions of one shard. They are derived from the rows. */
@@ -17,6 +18,7 @@ final class ClosedSizes {
     private final Map<String, Sum> failures = new HashMap<>();
     private long firstYoungSecond;
     private long journalBytes;
+    private final Sum oldFailures = new Sum();
 
     private static final class Sum {
         long index;
@@ -45,6 +47,12 @@ final class ClosedSizes {
             return;
         }
         long freed = index - (entry.lane().rank() == Terms.Rank.UNKEYED ? 0 : Receipts.BYTES);
+        if (entry.lane().rank() == Terms.Rank.OLD_FAILURE) {
+            freed = Objects.requireNonNull(entry.lane().terms()).keyWindow() > Terms.DEFAULT_MILLIS ? freed : index;
+            oldFailures.add(sign * freed, sign * entry.size());
+            evictable.add(sign * freed, sign * entry.size());
+            return;
+        }
         int slim = entry.lane().journal() ? entry.slimSize() : entry.size();
         evictable.add(sign * freed, sign * entry.size());
         journalBytes += sign * (entry.size() - slim);
@@ -67,9 +75,14 @@ final class ClosedSizes {
         return all.weight(allowance);
     }
 
-    /** Returns the counted bytes that dropping all unprotected journals would free. */
+    /** Returns the counted bytes that dropping all unprotected journals and all old failures would free. */
     long journals(long allowance) {
-        return Math.min(journalBytes, Math.max(0, all.body - allowance));
+        return oldFailures.index + Math.min(journalBytes + oldFailures.body, Math.max(0, all.body - allowance));
+    }
+
+    /** Returns whether old failures take more than a quarter of all closed executions. */
+    boolean oldFailuresAbound() {
+        return 4 * oldFailures.weight(0) > all.weight(0);
     }
 
     /** Returns the counted bytes that eviction could free at a time. */

@@ -10,7 +10,8 @@ import java.util.function.Predicate;
 
 /**
  * Decides what a shard keeps of its closed executions. A full shard drops journals first, then evicts the executions
- * with generated keys, and then shrinks the others to receipts. Children that were given up go last, and failures stay.
+ * with generated keys, and then shrinks the others to receipts. Children that were given up follow. Failures stay for
+ * their retention. With the default one they stay longer, and then go last unless they crowd out the results.
  */
 final class Eviction implements FinishedWork {
     /** A result stays this long, for the callers that wait for it. */
@@ -54,9 +55,11 @@ final class Eviction implements FinishedWork {
     @Override
     public boolean evict(long now, boolean keepsResults) {
         return dropJournal(lane -> lane.rank() == Terms.Rank.UNKEYED || lane.rank() == Terms.Rank.KEYED)
+                || (closed.sizes.oldFailuresAbound() && evictOldest(Terms.Rank.OLD_FAILURE, now))
                 || (!keepsResults && (evictOldest(Terms.Rank.UNKEYED, now) || evictOldest(Terms.Rank.KEYED, now)))
                 || dropJournal(lane -> lane.rank() == Terms.Rank.GIVEN_UP)
-                || (!keepsResults && evictOldest(Terms.Rank.GIVEN_UP, now));
+                || (!keepsResults && evictOldest(Terms.Rank.GIVEN_UP, now))
+                || evictOldest(Terms.Rank.OLD_FAILURE, now);
     }
 
     private boolean dropJournal(Predicate<ClosedEntry.Lane> wanted) {
@@ -90,7 +93,9 @@ final class Eviction implements FinishedWork {
                 return true;
             }
         }
-        tables.evictedUntil.set(Math.max(tables.evictedUntil.value(), entry.expires()));
+        if (rank != Terms.Rank.OLD_FAILURE) {
+            tables.evictedUntil.set(Math.max(tables.evictedUntil.value(), entry.expires()));
+        }
         remove(entry, now);
         tables.scheduleExpiry();
         return true;
@@ -103,7 +108,22 @@ final class Eviction implements FinishedWork {
         if (keyUntil > now) {
             tables.receipts.add(entry.key(), closed.copy(entry).execution(), keyUntil);
         }
+        if (entry.lane().rank() == Terms.Rank.OLD_FAILURE) {
+            tables.losses.add(entry.key(), LossTable.Kind.DROPPED, now);
+        }
         closed.remove(entry);
+    }
+
+    /** Removes an old failure whose key no longer refuses duplicates, because a new start takes its place. */
+    void release(RunKey key, long now) {
+        ClosedEntry entry = closed.entry(key);
+        Terms terms = entry == null ? null : entry.lane().terms();
+        if (entry != null
+                && terms != null
+                && terms.rank() == Terms.Rank.OLD_FAILURE
+                && entry.closed() + terms.keyWindow() <= now) {
+            closed.remove(entry);
+        }
     }
 
     /** Lets a closed child go last, because its parent has given it up and has not taken its result. */
@@ -116,14 +136,23 @@ final class Eviction implements FinishedWork {
     }
 
     /** Removes at most {@code max} executions whose retention has ended, and as many receipts. */
-    void expire(long now, int max) {
+    void expire(long now, int max, int level) {
         for (int i = 0; i < max; i++) {
             ClosedEntry first = closed.firstToExpire();
             if (first == null || first.expires() > now) {
                 break;
             }
-            remove(first, now);
+            JournalTables.Copy failure =
+                    level >= 5 && first.lane().rank() == Terms.Rank.FAILURE ? closed.copy(first) : null;
+            Terms longer =
+                    failure == null ? null : terms(first, failure.execution()).prolonged();
+            if (failure != null && longer != null) {
+                closed.replace(first, failure, longer);
+            } else {
+                remove(first, now);
+            }
         }
         tables.receipts.expire(now, max);
+        tables.losses.expire(now);
     }
 }

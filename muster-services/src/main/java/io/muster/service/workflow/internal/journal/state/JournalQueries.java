@@ -76,6 +76,9 @@ public final class JournalQueries {
     /** A request, or null if it is not known; and whether its execution can still answer. */
     public record Standing(Attachments.@Nullable Request request, boolean open) {}
 
+    /** The rows of a {@link LossTable}. */
+    public record Losses(Map<LossTable.Key, LossTable.Row> rows) {}
+
     private static final long UNREAD_BYTES_SHOWN = 1 << 20;
 
     public static final ShardQuery<RunKey, WorkflowEngine.Snapshot> FIND =
@@ -182,6 +185,10 @@ public final class JournalQueries {
             RunKey.class,
             Boolean.class,
             (tables, key) -> tables.allowance.value() > 0 && tables.closed.contains(key));
+
+    /** Only for a local replica. It takes no argument. */
+    public static final ShardQuery<Boolean, Losses> LOSSES =
+            of("losses", Boolean.class, Losses.class, (tables, none) -> new Losses(tables.losses.all()));
 
     public static final List<ShardQuery<?, ?>> ALL = List.of(
             FIND,

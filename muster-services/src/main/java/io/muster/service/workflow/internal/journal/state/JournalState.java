@@ -111,7 +111,12 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                         yield edit(cancel.key(), context, run -> new RunCancellation(run).cancelOnce());
                     }
                     case JournalCommand.Restart restart -> restart(restart, context);
-                    case JournalCommand.Delete delete -> delete(delete.key());
+                    case JournalCommand.Delete delete -> {
+                        boolean listed =
+                                tables.executions.find(delete.key()) == null && tables.losses.remove(delete.key());
+                        JournalReply deleted = delete(delete.key());
+                        yield listed ? JournalReply.OK : deleted;
+                    }
                     case JournalCommand.Mask mask -> {
                         tables.attachments.addSensitive(mask.fields());
                         yield JournalReply.OK;
@@ -293,6 +298,9 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
+        if (context.level() >= 5) {
+            eviction.release(start.key(), context.entry().time().toEpochMilli());
+        }
         TakenKey taken = TakenKey.find(tables, start);
         if (taken == null) {
             return create(start, context);
@@ -408,7 +416,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     public void tick(PartContext<JournalCommand> context) {
         for (Slot.Key timer : tables.timers.takeDue(context.entry().time(), Timers.PER_TICK)) {
             if (timer.equals(JournalTables.RETENTION)) {
-                eviction.expire(context.entry().time().toEpochMilli(), Timers.PER_TICK);
+                eviction.expire(context.entry().time().toEpochMilli(), Timers.PER_TICK, context.level());
                 tables.scheduleExpiry();
             } else {
                 change(tables.keyOf(timer.serial()), context, run -> run.fire(timer.slot()));

@@ -14,6 +14,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,7 @@ public final class JournalTables {
     public final Table<RunKey, Execution> executions;
 
     public final ClosedRuns closed;
+    public final LossTable losses;
     public final Counter allowance;
     final Receipts receipts = new Receipts();
 
@@ -78,6 +81,7 @@ public final class JournalTables {
     private final Map<Long, RunKey> bySerial = new HashMap<>();
     private final Map<WorkflowState, TreeSet<RunKey>> byState = new EnumMap<>(WorkflowState.class);
     private final TreeSet<Slot.Key> due = new TreeSet<>();
+    private final TreeSet<Slot.Key> failing = new TreeSet<>();
     private final Map<RunKey, TreeMap<Long, String>> unread = new HashMap<>();
 
     record SignalKey(RunKey key, long number) {}
@@ -96,6 +100,11 @@ public final class JournalTables {
                     execution.withExtras(execution.extras().with(by.compensations(), by.retryPoint())),
                     slots,
                     attached);
+        }
+
+        /** Returns whether a full shard has evicted the steps. */
+        public boolean lacksSteps() {
+            return execution.state().closed() && execution.length() > 0 && slots.isEmpty();
         }
 
         /** Returns the description and the result of a closed execution. */
@@ -122,6 +131,7 @@ public final class JournalTables {
         closed = new ClosedRuns(store, tables.shard().name(), allowance, search);
         attachments = new Attachments(tables);
         tickets = new TicketTable(tables);
+        losses = new LossTable(tables);
         tables.add("closed", closed, closed::weight);
         tables.add("receipts", receipts, receipts::weight);
         evictedUntil = tables.counter("evicted-until");
@@ -141,6 +151,11 @@ public final class JournalTables {
                 due.add(key);
             } else if (before != null && before.phase() == Slot.Phase.DUE) {
                 due.remove(key);
+            }
+            if (after != null && after.keepsFailing()) {
+                failing.add(key);
+            } else if (before != null && before.keepsFailing()) {
+                failing.remove(key);
             }
         });
         signals.index((key, before, after) -> {
@@ -206,6 +221,11 @@ public final class JournalTables {
         return attempts;
     }
 
+    /** Returns a view of the activities that {@linkplain Slot#keepsFailing keep failing}, those of old runs first. */
+    public Collection<Slot.Key> failing() {
+        return failing;
+    }
+
     /** Returns the names of the unread signals of an execution, by number. */
     SortedMap<Long, String> unread(RunKey key) {
         TreeMap<Long, String> names = unread.get(key);
@@ -244,7 +264,8 @@ public final class JournalTables {
 
     void scheduleExpiry() {
         ClosedEntry first = closed.firstToExpire();
-        long next = Math.min(first == null ? Long.MAX_VALUE : first.expires(), receipts.nextExpiry());
+        long next = Math.min(
+                first == null ? Long.MAX_VALUE : first.expires(), Math.min(receipts.nextExpiry(), losses.nextExpiry()));
         if (next != Long.MAX_VALUE && !timers.isSetTo(RETENTION, next)) {
             timers.set(RETENTION, Instant.ofEpochMilli(next));
         }
@@ -399,5 +420,12 @@ public final class JournalTables {
                 + timers.due(new Slot.Key(run.serial(), await.slot()))
                         .map(time -> " until " + time)
                         .orElse("");
+    }
+
+    /** Returns whether an open run has begun an activity or a child, which its code may have to compensate. */
+    public boolean hasEffects(Execution run) {
+        return IntStream.range(0, run.length())
+                .mapToObj(i -> slot(run.serial(), i))
+                .anyMatch(row -> row != null && row.hasEffect());
     }
 }

@@ -97,7 +97,18 @@ record RunEnding(RunEdit run) {
         }
     }
 
+    private boolean skipsCompensations() {
+        Execution.Cut cut = run.cut;
+        return cut != null
+                && IntStream.range(cut.from(), cut.slot())
+                        .mapToObj(run::slot)
+                        .anyMatch(row -> row != null && row.hasEffect());
+    }
+
     void close(WorkflowState end, Bytes value, String reason) {
+        if (run.context.level() >= 5 && skipsCompensations()) {
+            run.tables.losses.add(run.key, LossTable.Kind.UNCOMPENSATED, run.now);
+        }
         endOpenSteps();
         keepFirstInput();
         List<String> unread = run.signals.names();

@@ -107,6 +107,11 @@ public record Slot(
         return phase != Phase.PENDING && phase != Phase.BACKOFF && phase != Phase.DUE;
     }
 
+    /** Returns whether this is an activity that has failed repeatedly, and will be tried again. */
+    boolean keepsFailing() {
+        return !done() && attempts - forgiven >= 2;
+    }
+
     /** Returns the hash of a child's input, or 0 if it was not recorded. */
     public long inputHash() {
         return arguments == null ? 0 : arguments.digest();

@@ -2,6 +2,8 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.StoredStart;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long a closed execution is kept, and when it gives way in a full shard. Stored from command level 4 on.
@@ -11,6 +13,9 @@ import io.muster.service.workflow.internal.StoredStart;
  * @param keyWindow the milliseconds from its end in which its key refuses duplicates
  */
 record Terms(Rank rank, long retention, long keyWindow) {
+    static final long DEFAULT_MILLIS = Duration.ofHours(24).toMillis();
+    private static final long FAILURE_MILLIS = Duration.ofDays(14).toMillis();
+
     /** The order of eviction. */
     enum Rank {
         /** Muster has generated the key, so no caller repeats it. */
@@ -19,7 +24,17 @@ record Terms(Rank rank, long retention, long keyWindow) {
         /** A child that its parent has given up. A retry of the parent needs its journal or its result. */
         GIVEN_UP,
         /** It is never evicted. */
-        FAILURE
+        FAILURE,
+        /** A failure that has outlasted the default retention. It gives way to new work. Since command level 5. */
+        OLD_FAILURE
+    }
+
+    /** Returns the terms under which a failure stays when these have ended, or null if it goes. */
+    @Nullable
+    Terms prolonged() {
+        return rank == Rank.FAILURE && retention == DEFAULT_MILLIS
+                ? new Terms(Rank.OLD_FAILURE, FAILURE_MILLIS, keyWindow)
+                : null;
     }
 
     /** Returns the terms of a closed execution; {@code givenUp} tells of a cancellation that came after its end. */

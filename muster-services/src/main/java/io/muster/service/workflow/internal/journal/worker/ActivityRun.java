@@ -7,9 +7,12 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
+import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.sql.SqlOperation;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.sql.StepOwner;
+import io.muster.service.internal.stalls.DueWork;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.internal.ActivityType;
@@ -54,6 +57,7 @@ final class ActivityRun {
     private final Step step;
     private final Attempt attempt;
     private final Duration limit;
+    private final DueWork progress;
     private volatile List<String> secrets = List.of();
     private final AtomicBoolean decided = new AtomicBoolean();
     private volatile boolean sql;
@@ -123,7 +127,11 @@ final class ActivityRun {
         this.step = step;
         this.sql = type.options().sql();
         this.limit = type.timeout(step.elapsed());
-        Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp);
+        this.progress = worker.leader()
+                .track(
+                        sql ? WorkKind.SQL_STEP : FailingSteps.kindOf(step.run()),
+                        step.key().type());
+        Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp, progress);
         this.attempt = new Attempt(
                 step.run().stepKey(step.slot(), step.row()),
                 step.attempt(),
@@ -182,9 +190,10 @@ final class ActivityRun {
             boolean noted = false;
             SqlSteps.Result result = once(arguments);
             while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
+                String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
+                progress.heldUp("activity '" + type.name() + "' waits for the database: " + Causes.of(reason), reason);
                 // One quick repetition, as after a deadlock, is not worth an entry.
                 if (!noted && stalls > 0) {
-                    String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
                     noted = writer.write(
                             new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
                 }
@@ -202,6 +211,7 @@ final class ActivityRun {
                         step.slot(), type.name(), attempt.attempt(), Bytes.EMPTY, full, -1, step.arguments()));
             }
         } finally {
+            progress.end();
             worker.leader().code().leave();
             finished = true;
             wakeup.signal();
@@ -227,6 +237,9 @@ final class ActivityRun {
             if (!enter()) {
                 throw new InterruptedException("the execution or its leader has ended");
             }
+            progress.begin(
+                    "activity '" + type.name() + "' neither returns nor sends a heartbeat",
+                    step.key().key());
             worker.reportBegun(step.ticket());
             Tracer.Span span = worker.engine().telemetry().activity(step.key(), step.run(), type, attempt);
             Runnable deactivate = span.activate();
@@ -421,6 +434,7 @@ final class ActivityRun {
     }
 
     private Duration failWithoutCode() throws InterruptedException {
+        progress.end();
         write(timeout());
         finished = true;
         return Duration.ZERO;

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal.journal.worker;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.internal.Attempt;
 import io.muster.service.workflow.internal.Refusals;
@@ -21,6 +22,7 @@ final class Heartbeats implements Attempt.Checkpoints {
     private final ActivityRun.Step step;
     private final Supplier<JournalCommand.Timing> timing;
     private final BooleanSupplier givenUp;
+    private final DueWork due;
     private volatile @Nullable Bytes latest;
 
     Heartbeats(
@@ -28,7 +30,9 @@ final class Heartbeats implements Attempt.Checkpoints {
             RunWriter writer,
             ActivityRun.Step step,
             Supplier<JournalCommand.Timing> timing,
-            BooleanSupplier givenUp) {
+            BooleanSupplier givenUp,
+            DueWork due) {
+        this.due = due;
         this.leader = leader;
         this.writer = writer;
         this.step = step;
@@ -48,6 +52,7 @@ final class Heartbeats implements Attempt.Checkpoints {
             throw Refusals.givenUp();
         }
         latest = progress;
+        due.progressed();
     }
 
     /** Writes on another thread, because an interrupt of a write would end all work of this leader. */

@@ -57,6 +57,7 @@ public final class JournalWorker implements PartWorker {
 
     private final ResidentRuns residents = new ResidentRuns();
     private final UnrunnableRuns unrunnable;
+    private final LossLog losses;
     private volatile int reportedFields;
 
     private record Found(RunKey key, Execution execution) {}
@@ -69,6 +70,8 @@ public final class JournalWorker implements PartWorker {
         this.leader = leader;
         this.unrunnable = new UnrunnableRuns(
                 engine.catalog(), leader.node().host(), leader.shard().name());
+        this.losses = new LossLog(leader.node().telemetry());
+        leader.watchStalls(FailingSteps::find);
     }
 
     JournalEngine engine() {
@@ -116,9 +119,10 @@ public final class JournalWorker implements PartWorker {
                         leader.read(state -> state.tables().allowance.value())))
                 .ifPresent(
                         bytes -> leader.start("muster-workflow", () -> leader.write(new JournalCommand.Allow(bytes))));
-        leader.read(state -> state.tables().running((key, run) -> !awaitsCode(key, run)))
+        leader.read(state -> state.tables().running((key, run) -> !awaitsCode(state.tables(), key, run)))
                 .forEach(this::offer);
         var unused = leader.read(state -> unrunnable.reportIdle(state.tables()));
+        losses.update(leader.read(state -> state.tables().losses.all()));
         if (engine.sql().compare(leader.rewind())) {
             sweep();
         }
@@ -136,14 +140,14 @@ public final class JournalWorker implements PartWorker {
     }
 
     /** Returns whether this leader has already recorded that it lacks the code of a run, and still does. */
-    private boolean awaitsCode(RunKey key, Execution run) {
+    private boolean awaitsCode(JournalTables tables, RunKey key, Execution run) {
         boolean awaits = run.token() == leader.token()
                 && !run.stall().isEmpty()
                 && engine.catalog().workflow(key.type()) == null;
         if (awaits) {
-            unrunnable.reportLackOfCode(key, run);
+            unrunnable.reportLackOfCode(tables, key, run);
         }
-        return awaits && !unrunnable.cancelled(key, run);
+        return awaits && !unrunnable.endsWithoutCode(tables, key, run);
     }
 
     /** Tells the shard which fields no node may show, before it stores a value that has one. */
@@ -297,12 +301,16 @@ public final class JournalWorker implements PartWorker {
                 + (type == null
                         ? "lacks it"
                         : type.options().version() < version ? "has an older one" : "has not verified its code");
-        if (type == null || type.options().version() < version) {
-            unrunnable.reportLackOfCode(key, run);
-        }
-        JournalCommand.End end = unrunnable.endWithoutCode(key, run);
-        if (end != null) {
-            new RunWriter(this, run, null).write(end);
+        boolean ends = leader.read(state -> {
+            if (type == null || type.options().version() < version) {
+                unrunnable.reportLackOfCode(state.tables(), key, run);
+            }
+            return unrunnable.endsWithoutCode(state.tables(), key, run);
+        });
+        if (ends) {
+            String text = "cancelled; no node has its code, so no compensation has run";
+            new RunWriter(this, run, null)
+                    .write(new JournalCommand.End(WorkflowState.CANCELLED, Bytes.EMPTY, text, null));
         } else {
             letWait(run, stall);
         }

@@ -1,7 +1,6 @@
 package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.Host;
-import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.builds.WaitingWork;
@@ -9,19 +8,19 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.muster.service.workflow.internal.journal.state.Execution;
-import io.muster.service.workflow.internal.journal.state.JournalCommand;
 import io.muster.service.workflow.internal.journal.state.JournalTables;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.service.workflow.internal.journal.state.ScheduleRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Reports the runs of one shard that this node's build cannot run, and decides when one stops waiting. */
 final class UnrunnableRuns {
 
     private static final Duration SEARCH_EVERY = Duration.ofSeconds(30);
+    private static final String COMPENSATES =
+            " to compensate after a cancellation (terminate it to close it without compensations)";
 
     private final WaitingWork waiting;
     private final String shard;
@@ -46,7 +45,7 @@ final class UnrunnableRuns {
         waiting.report(name(key), shard, need, lacking);
     }
 
-    void reportLackOfCode(RunKey key, Execution run) {
+    void reportLackOfCode(JournalTables tables, RunKey key, Execution run) {
         int version = run.origin().spec().version();
         // A run that has nothing to do yet is no reason to move its shard.
         String place = run.state() == WorkflowState.RUNNING ? shard : "";
@@ -54,7 +53,8 @@ final class UnrunnableRuns {
                 name(key),
                 place,
                 Definition.workflow(key.type(), version),
-                "version " + version + " of '" + key.type() + "'");
+                "version " + version + " of '" + key.type() + "'"
+                        + (run.cancel() != Execution.Cancel.NONE && tables.hasEffects(run) ? COMPENSATES : ""));
     }
 
     /** Reports the runs without code that wait for a timer or a signal. Returns their number. */
@@ -71,7 +71,7 @@ final class UnrunnableRuns {
                     && run.state() == WorkflowState.WAITING
                     && (type == null
                             || type.options().version() < run.origin().spec().version())) {
-                reportLackOfCode(key, run);
+                reportLackOfCode(tables, key, run);
                 still.add(key);
             }
         }
@@ -84,10 +84,12 @@ final class UnrunnableRuns {
         return run.cancel() != Execution.Cancel.NONE && !run.undoes() && waiting.stranded(name(key));
     }
 
-    /** Returns the end of a cancelled run of which this node can run nothing, or null if it goes on waiting. */
-    JournalCommand.@Nullable End endWithoutCode(RunKey key, Execution run) {
-        String text = "cancelled; no node has its code, so no compensation has run";
-        return cancelled(key, run) ? new JournalCommand.End(WorkflowState.CANCELLED, Bytes.EMPTY, text, null) : null;
+    /**
+     * Returns whether a cancelled run closes, although this node can run nothing of it. One that may have something to
+     * compensate goes on waiting, until its code returns or an operator terminates it.
+     */
+    boolean endsWithoutCode(JournalTables tables, RunKey key, Execution run) {
+        return cancelled(key, run) && !tables.hasEffects(run);
     }
 
     /** Returns whether no member can run an occurrence, which keeps the later ones of its schedule from starting. */

@@ -1,0 +1,67 @@
+package io.muster.node.env;
+
+import java.lang.System.Logger.Level;
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps the log time of the services running while it is ahead of this node's clock, as it is after a wrong clock was
+ * corrected. Log time cannot go back, so it runs a fifth slower until the clock has caught up.
+ *
+ * <p>All groups of the services share this time, because they pass deadlines to each other. Thread-safe.
+ */
+public final class ServiceTime {
+    /** Log time waits out a smaller lead, which an ordinary difference between clocks can cause. */
+    private static final long LEAD_MIN_MILLIS = 60_000;
+
+    /** Also with a monotonic clock that is a tenth too fast, the time of day catches up. */
+    private static final long NANOS_PER_MILLI = 1_250_000;
+
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
+    private volatile Reading latest;
+
+    /**
+     * A log time, and the monotonic time at which this node has seen it.
+     *
+     * @param runs whether a lead has been large enough to let log time run on
+     */
+    private record Reading(long millis, long seenAt, boolean runs) {}
+
+    /** Creates a time that follows the clock. */
+    public ServiceTime(InstantSource clock, LongSupplier nanoTime) {
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.latest = new Reading(0, nanoTime.getAsLong(), false);
+    }
+
+    /** Records the log time that a group of the services has reached. Only the event loop calls this method. */
+    public void follow(long logMillis) {
+        Reading known = latest;
+        long reached = runningTime(known);
+        long wall = clock.millis();
+        long lead = Math.max(reached, logMillis) - wall;
+        boolean runs = lead > (known.runs ? 0 : LEAD_MIN_MILLIS);
+        if (logMillis > reached || runs != known.runs) {
+            latest = new Reading(Math.max(reached, logMillis), nanoTime.getAsLong(), runs);
+        }
+        if (runs && !known.runs) {
+            System.getLogger(NodeLogger.NAME)
+                    .log(
+                            Level.WARNING,
+                            "MUSTER-0711 the log time of the services is " + lead / 1000
+                                    + " s ahead of this node's clock, so a clock is or was wrong. Their timers go on,"
+                                    + " a fifth slower, until the clock has caught up");
+        }
+    }
+
+    /** Returns the time of day, or the running log time if that is later. */
+    public long atLeast(long wallMillis) {
+        Reading known = latest;
+        return known.runs ? Math.max(wallMillis, runningTime(known)) : wallMillis;
+    }
+
+    private long runningTime(Reading reading) {
+        return reading.millis + (reading.runs ? (nanoTime.getAsLong() - reading.seenAt) / NANOS_PER_MILLI : 0);
+    }
+}

@@ -1,0 +1,72 @@
+package io.muster.node.membership;
+
+import io.muster.duty.ConfinedTo;
+import io.muster.raft.Status;
+import java.time.Duration;
+
+/**
+ * Finds out whether a leader stores entries much later than a follower does. It applies no entry before it has stored
+ * it, so every write then waits for its disk. It times one entry at a time.
+ */
+@ConfinedTo("loop")
+final class SlowDiskDetector {
+    private static final long SLOW_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** An entry may have to wait for one sync before its own, so equal disks can differ by a factor of two. */
+    private static final int RATIO = 4;
+
+    private static final int SAMPLES = 3;
+
+    /** An idle group tells nothing about the disk. */
+    private static final long VALID_NANOS = Duration.ofMinutes(5).toNanos();
+
+    private long last;
+    // The index of the entry that is being timed, or 0.
+    private long timed;
+    private long appendedAt;
+    private long peerNanos;
+    private int slowSamples;
+    private long sampledAt;
+
+    /** Follows the status of the replica. */
+    void observe(Status seen, long now) {
+        if (timed == 0 && seen.last() > Math.max(last, seen.durable())) {
+            timed = seen.last();
+            appendedAt = now;
+            peerNanos = -1;
+        }
+        last = seen.last();
+        if (timed == 0) {
+            return;
+        }
+        if (peerNanos < 0 && isStoredByAPeer(seen)) {
+            peerNanos = now - appendedAt;
+        }
+        if (seen.durable() >= Math.min(timed, last)) {
+            timed = 0;
+            judge(now - appendedAt, now);
+        }
+    }
+
+    private boolean isStoredByAPeer(Status seen) {
+        // This runs for most batches, so it allocates nothing.
+        for (int i = 0; i < seen.peers().size(); i++) {
+            if (seen.peers().get(i).match() >= timed) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A follower has no peer to compare with, so it stays slow until its disk is fast again. */
+    private void judge(long ownNanos, long now) {
+        boolean outrun = peerNanos >= 0 && ownNanos >= RATIO * peerNanos;
+        slowSamples = ownNanos >= SLOW_NANOS && (outrun || isSlow(now)) ? Math.min(SAMPLES, slowSamples + 1) : 0;
+        sampledAt = now;
+    }
+
+    /** Returns whether this node should not lead. */
+    boolean isSlow(long now) {
+        return slowSamples == SAMPLES && now - sampledAt < VALID_NANOS;
+    }
+}

@@ -1,0 +1,55 @@
+package io.muster.service.internal.stalls;
+
+import io.muster.Host;
+import java.time.Duration;
+import java.util.Set;
+
+/** The progress of one piece of work on this node. It counts as a {@link Stall} while it is due. Thread-safe. */
+public final class DueWork {
+    private final Set<DueWork> due;
+    private final Host host;
+    private final WorkKind kind;
+    private final String subject;
+    private volatile long since;
+    private volatile Reason reason = new Reason("", "");
+
+    private record Reason(String cause, String example) {}
+
+    DueWork(Set<DueWork> due, Host host, WorkKind kind, String subject) {
+        this.due = due;
+        this.host = host;
+        this.kind = kind;
+        this.subject = subject;
+    }
+
+    /** Records that the work is due, unless it already is. The cause holds if it does not move. */
+    public void begin(String cause, String example) {
+        if (!due.contains(this)) {
+            heldUp(cause, example);
+        }
+    }
+
+    /** Records that the work is due, and why an attempt has not moved it. */
+    public void heldUp(String cause, String example) {
+        reason = new Reason(cause, example);
+        if (!due.contains(this)) {
+            since = host.nanoTime();
+            due.add(this);
+        }
+    }
+
+    /** Records progress of work that goes on. */
+    public void progressed() {
+        since = host.nanoTime();
+    }
+
+    /** Records that the work is done, is no longer due, or has left this node. */
+    public void end() {
+        due.remove(this);
+    }
+
+    Stall stall() {
+        Reason known = reason;
+        return new Stall(kind, subject, known.cause, known.example, Duration.ofNanos(host.nanoTime() - since));
+    }
+}

@@ -1,0 +1,27 @@
+package io.muster.service.internal.stalls;
+
+import java.util.Locale;
+
+/** The kinds of work that can stand still. */
+public enum WorkKind {
+    JOB,
+    STEP,
+    SQL_STEP,
+    QUEUE,
+    ENTITY_CALL,
+    CONSUMER,
+    SCHEDULE,
+    TIMER,
+    OUTBOX,
+    RELAY;
+
+    /** Returns the name in metrics. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns whether Muster only moves messages here, so that no code of the application can explain a delay. */
+    boolean isRelay() {
+        return this == OUTBOX || this == RELAY;
+    }
+}

@@ -1,0 +1,47 @@
+package io.muster.service.schedule.internal;
+
+import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.stalls.Stall;
+import io.muster.service.internal.stalls.WorkKind;
+import io.muster.service.lock.internal.Namespace;
+import io.muster.service.schedule.RunRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads from the records of a schedule whether it makes progress. They outlast its holder. */
+final class ScheduleStall {
+    private ScheduleStall() {}
+
+    /** Returns the stall of the schedule with a stored name, if it has one. */
+    static Optional<Stall> of(TaskTable table, String name, ScheduleService.Registration registration, Instant now) {
+        String subject = "schedule " + Namespace.plain(name);
+        // A failed backup is a problem of its own.
+        if (table.control(name).paused() || Namespace.plain(name).startsWith("muster-")) {
+            return Optional.empty();
+        }
+        List<TaskTable.RecordRow> failed = table.records(name).reversed().stream()
+                .filter(row -> row.run() != null && row.run().attempt() > 0)
+                .takeWhile(row -> row.outcome().equals(RunRecord.Outcome.FAILED.name()))
+                .toList();
+        if (!failed.isEmpty()) {
+            String detail = failed.getFirst().detail();
+            return Optional.of(new Stall(
+                    WorkKind.SCHEDULE,
+                    subject,
+                    "its last run has failed: " + Causes.of(detail),
+                    detail,
+                    Duration.between(Instant.ofEpochMilli(failed.getLast().from()), now)));
+        }
+        return Optional.ofNullable(registration.runningSince().get())
+                .flatMap(registration.schedule()::next)
+                .filter(next -> next.isBefore(now))
+                .map(next -> new Stall(
+                        WorkKind.SCHEDULE,
+                        subject,
+                        "a run does not end, and the next is due",
+                        "",
+                        Duration.between(next, now)));
+    }
+}

@@ -1,0 +1,16 @@
+// The waiting, running and failed work on the overview. The node keeps the trend, so it is there when the page opens.
+import { chart } from './chart.js';
+import { byId } from './common.js';
+
+export function showWork(samples) {
+  byId('work').hidden = !samples.length;
+  if (!samples.length) return;
+  // The node's clock may differ from the browser's.
+  const offset = performance.now() - new Date(samples.at(-1).time);
+  const at = sample => offset + new Date(sample.time).getTime();
+  const minutes = Math.min(30, Math.max(1, Math.ceil((at(samples.at(-1)) - at(samples[0])) / 60_000)));
+  for (const kind of ['waiting', 'running', 'failed']) {
+    chart('work-' + kind, samples.map(sample => ({ at: at(sample), value: sample.counts[kind] })), '', minutes);
+    byId(`work-${kind}-now`).textContent = samples.at(-1).counts[kind].toLocaleString();
+  }
+}
