@@ -15,6 +15,7 @@
 #   bench.sh groups [N]          cost of many idle groups: elections, CPU, memory and failover
 #   bench.sh divergence          write throughput with and without the comparison of replicas
 #   bench.sh capacity            heap of nodes, shards, entities and workflows
+#   bench.sh keys [writes [entity calls]] heap, write rate and restart of a node with a day of idempotency keys
 #   bench.sh tls [rounds [secs]] write throughput with and without TLS
 #   bench.sh clients [rounds [secs]] writes through a client against a follower; cost of 500 idle clients
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
@@ -70,6 +71,7 @@ case "${1:-peers}" in
     growth) program=WorkflowGrowthBenchmark; flags=-Xmx4g ;;
     jobs) program=DbSchedulerJobs; flags=-Xmx4g ;;
     capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
+    keys) program=KeysBenchmark; flags=-Xmx1434m ;;
     soak) program=SoakBenchmark; flags="-Xmx128m -XX:+UseSerialGC" ;;
     state) program=StateBenchmark; flags=-Xmx256m ;;
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;

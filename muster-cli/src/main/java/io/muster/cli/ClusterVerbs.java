@@ -2,6 +2,7 @@ package io.muster.cli;
 
 import io.muster.Administration;
 import io.muster.Backup;
+import io.muster.Member;
 import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
@@ -51,19 +52,31 @@ class ClusterVerbs extends OfflineVerbs {
         Map<String, @Nullable Object> fields = Json.fields(node);
         fields.put("failuresTolerated", node.failuresTolerated());
         fields.put("problems", problems);
-        Optional<WorkCounts> work = ifOffered(() ->
+        Optional<WorkTrend.Sample> latest = ifOffered(() ->
                         client().unwrap(OperationSender.class).list(WorkTrend.Sample.class, Operation.WORK.with()))
                 .reversed()
                 .stream()
-                .findFirst()
-                .map(WorkTrend.Sample::counts);
+                .findFirst();
+        Optional<WorkCounts> work = latest.map(WorkTrend.Sample::counts)
+                .filter(any ->
+                        node.services().contains("workflows") || node.services().contains("entities"));
         work.ifPresent(counts -> fields.put("work", counts));
+        latest.ifPresent(sample -> fields.put("clients", sample.clients()));
         output.either(fields, () -> {
             problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
             work.ifPresent(counts -> output.line("work: " + counts.summary()));
             output.done("node " + node.nodeId() + " of cluster " + node.clusterName()
                     + node.reason().map(reason -> " is not ready: " + reason).orElse(" is ready"));
 
+            node.groups().stream()
+                    .findFirst()
+                    .ifPresent(main -> output.line("members: "
+                            + main.members().stream()
+                                    .map(member -> member.id()
+                                            + (member.state() == Member.State.UNREACHABLE ? " (unreachable)" : ""))
+                                    .collect(Collectors.joining(", "))
+                            + latest.map(sample -> "; clients of this node: " + sample.clients())
+                                    .orElse("")));
             output.line("further node failures that the cluster can take: " + node.failuresTolerated());
             ifOffered(() -> client().releaseOperations().status())
                     .forEach(status -> output.line(ReleaseVerbs.summary(status)));

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -86,13 +87,17 @@ class ProblemsPageTest {
             browser.awaitText("#problems", "Nothing needs attention");
             browser.screenshot("problems-none");
 
+            hangingPartner();
             breakWork();
             repairWork();
             storageAndCredentials();
             members();
             waitingSwitch();
             browser.awaitText("#problems", "Nothing needs attention");
-            assertEquals(EnumSet.allOf(ProblemKind.class), repaired);
+            // These take days or a rollback, so AttentionTest and DeploymentsTest have them in virtual time.
+            assertEquals(
+                    EnumSet.complementOf(EnumSet.of(ProblemKind.FAILURE_DROPPED, ProblemKind.COMPENSATION_SKIPPED)),
+                    repaired);
             for (Object line : (List<?>) browser.post("/se/log", Map.of("type", "browser"))) {
                 assertEquals("network", ((Map<?, ?>) line).get("source"), line::toString);
             }
@@ -112,6 +117,8 @@ class ProblemsPageTest {
                                 Stream.of(
                                         TestNode.OUTBOX,
                                         "true",
+                                        "muster.problems.stuck-after",
+                                        "10s",
                                         "muster.divergence",
                                         "report",
                                         "muster.disk.low-watermark",
@@ -161,6 +168,26 @@ class ProblemsPageTest {
         until(kind + " goes", () -> browser.run("return document.querySelectorAll(arguments[0]).length", row(kind))
                 .equals(0L));
         repaired.add(kind);
+    }
+
+    private void hangingPartner() throws IOException {
+        Workflows workflows = cluster.on("n1").services.workflows();
+        TestNode.HANGING.add("coffee");
+        try {
+            IntStream.range(0, 12).forEach(i -> workflows.start(TestNode.Order.class, "h-" + i, "coffee"));
+            appears(ProblemKind.STUCK_WORK, "order12activity 'Stock.reserve' neither returns");
+            browser.awaitText("#work-running-now", "12");
+            browser.screenshot("problems-stuck");
+            show(ProblemKind.STUCK_WORK);
+            browser.awaitText("#executions", "h-11");
+        } finally {
+            TestNode.HANGING.clear();
+        }
+        goes(ProblemKind.STUCK_WORK);
+        IntStream.range(0, 12)
+                .forEach(i -> workflows.execution("order", "h-" + i).signal("approval", "yes"));
+        browser.click("nav a", "Entities");
+        browser.awaitText("#entity-list", "No entity has a saved state");
     }
 
     private void breakWork() throws Exception {

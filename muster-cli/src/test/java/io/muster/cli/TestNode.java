@@ -51,6 +51,8 @@ final class TestNode implements AutoCloseable {
     static final AtomicBoolean MAIL_WORKS = new AtomicBoolean();
     static final List<String> SENT = new CopyOnWriteArrayList<>();
     static final Set<String> BUGGY = ConcurrentHashMap.newKeySet();
+    /** The items for which the stock does not answer. */
+    static final Set<String> HANGING = ConcurrentHashMap.newKeySet();
 
     final Services services;
     final Entities<Mailer> mailers;
@@ -135,7 +137,7 @@ final class TestNode implements AutoCloseable {
                         .maxDeliveries(1)
                         .build());
         Stock stock =
-                services.workflowRegistry().activities(Stock.class, item -> item, name -> ActivityOptions.DEFAULT);
+                services.workflowRegistry().activities(Stock.class, TestNode::reserve, name -> ActivityOptions.DEFAULT);
         services.workflowRegistry().register(Order.class, WorkflowOptions.named("order"), () -> new Order(stock));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), httpPort), 0);
         server.setExecutor(threads);
@@ -170,6 +172,11 @@ final class TestNode implements AutoCloseable {
             exchange.sendResponseHeaders(response.status(), 0);
             response.body().writeTo(exchange.getResponseBody());
         }
+    }
+
+    private static String reserve(String item) {
+        TestCluster.until("the stock answers", () -> !HANGING.contains(item));
+        return item;
     }
 
     MusterNode node() {

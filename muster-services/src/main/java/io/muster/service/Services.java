@@ -17,10 +17,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
-import io.muster.service.internal.problems.Findings;
-import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
-import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.internal.stalls.Stalls;
@@ -33,7 +30,6 @@ import io.muster.service.outbox.internal.OutboxModule;
 import io.muster.service.queue.Queues;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
-import io.muster.service.schedule.TaskStatus;
 import io.muster.service.schedule.internal.TaskModule;
 import io.muster.service.sharding.Sharding;
 import io.muster.service.sharding.internal.ShardModule;
@@ -225,46 +221,8 @@ public final class Services implements AutoCloseable {
             tasks().addGauges(running.telemetry());
             backups.ifPresent(schedule -> schedule.register(schedules(), running));
         }
-        problems = monitorProblems(running);
-    }
-
-    /** Starts the monitor with those parts that can have problems, and the webhook if there is one. */
-    private ProblemMonitor monitorProblems(MusterNode running) {
-        Stream<?> parts = Stream.concat(shardsAnd(modules.values()), Stream.of(stalls));
-        List<ProblemSource> sources = config.membership().witness()
-                ? List.of()
-                : Stream.concat(
-                                parts.filter(ProblemSource.class::isInstance).map(ProblemSource.class::cast),
-                                Stream.<ProblemSource>of(this::findTasks))
-                        .toList();
-        ProblemMonitor monitor = ProblemMonitor.start(
-                running, alerts.filter(AlertWebhook::postsProblems).isPresent(), this::unready, sources);
-        alerts.filter(AlertWebhook::postsProblems).ifPresent(webhook -> webhook.watch(monitor, running.host()));
-        return monitor;
-    }
-
-    private Optional<String> unready() {
-        if (draining()) {
-            return Optional.of("the node is stopping");
-        }
-        return runs(Service.WORKFLOWS) ? workflows().unready() : Optional.empty();
-    }
-
-    private void findTasks(Findings findings) {
-        if (runs(Service.LOCKS)) {
-            findings.add("tasks", () -> tasks().notRunning().stream()
-                    .map(task -> ProblemKind.TASK_NOT_RUNNING.inCluster(
-                            task.kind().name().toLowerCase(Locale.ROOT) + " " + task.name(),
-                            task.state() == TaskStatus.State.FAILING
-                                    ? "it has failed, and waits for its next start"
-                                    : "no node is a candidate for it",
-                            1,
-                            ""))
-                    .toList());
-        }
-        if (backups.isPresent()) {
-            findings.add("backups", () -> BackupSchedule.problems(schedules()));
-        }
+        problems = new ServiceProblems(this, backups.isPresent())
+                .monitor(Stream.concat(shardsAnd(modules.values()), Stream.of(stalls)), alerts);
     }
 
     /**

@@ -12,6 +12,9 @@ import io.muster.service.schedule.Schedule;
 import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.Backoff;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +28,8 @@ class AttentionTest {
 
     private volatile boolean blocked;
     private int ticks;
+    private int refunds;
+    private boolean hasOrders = true;
     private ServiceCluster cluster;
 
     public class Partner {
@@ -45,14 +50,40 @@ class AttentionTest {
         }
     }
 
+    interface Step {
+        void take();
+    }
+
+    record Misspelled(Step step) implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            step.take();
+            return input;
+        }
+    }
+
+    interface Till {
+        void book(int cents);
+    }
+
+    record Order(Till till) implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            till.book(100);
+            wf.compensate(() -> till.book(-100));
+            return wf.receive("shipped", String.class);
+        }
+    }
+
     private void start(long seed) {
         cluster = new ServiceCluster(
                 seed,
                 Map.of("muster.shards", "1", "muster.queue.carrier.concurrency", "1"),
                 services -> {
                     Partner partner = new Partner();
-                    ActivityOptions retried =
-                            ActivityOptions.DEFAULT.withRetries(1000).withBackoff(Backoff.CONSTANT, Duration.ofSeconds(2));
+                    ActivityOptions retried = ActivityOptions.DEFAULT
+                            .withRetries(1000)
+                            .withBackoff(Backoff.CONSTANT, Duration.ofSeconds(2));
                     services.jobs()
                             .register(
                                     partner,
@@ -66,6 +97,20 @@ class AttentionTest {
                                             .withName("hang")
                                             .withAttempts(ActivityOptions.DEFAULT.withQueue("carrier")));
                     services.jobs().register(partner, "once", JobOptions.DEFAULT.withName("once"));
+                    Step step = services.workflowRegistry()
+                            .activities(Step.class, () -> {}, method -> ActivityOptions.DEFAULT.withQueue("typo"));
+                    services.workflowRegistry()
+                            .register(
+                                    Misspelled.class, WorkflowOptions.named("misspelled"), () -> new Misspelled(step));
+                    if (hasOrders) {
+                        Till till = services.workflowRegistry()
+                                .activities(
+                                        Till.class,
+                                        cents -> refunds += cents < 0 ? 1 : 0,
+                                        method -> ActivityOptions.DEFAULT);
+                        services.workflowRegistry()
+                                .register(Order.class, WorkflowOptions.named("order"), () -> new Order(till));
+                    }
                     services.schedules().register("billing", Schedule.every(Duration.ofSeconds(5)), run -> {
                         ticks++;
                         partner.refuse("");
@@ -117,12 +162,14 @@ class AttentionTest {
         blocked = true;
         enqueue("a");
         enqueue("b");
+        node().workflows().start(Misspelled.class, "c", "");
         cluster.sim().runFor(MINUTE);
         assertEquals(
-                List.of("consumer mail/sender", "job:hang", "job:refuse", "queue carrier", "schedule billing"),
+                List.of("consumer mail/sender", "job:hang", "job:refuse", "queue typo", "schedule billing"),
                 listed(ProblemKind.STUCK_WORK));
 
         blocked = false;
+        node().workflows().execution("misspelled", "c").cancel();
         cluster.sim().runFor(Duration.ofSeconds(40));
         assertEquals(List.of(), listed(ProblemKind.STUCK_WORK));
     }
@@ -159,6 +206,29 @@ class AttentionTest {
         node().workflows().execution("job:once", "kept").delete();
         cluster.sim().runFor(Duration.ofSeconds(2));
         assertEquals(List.of(), listed(ProblemKind.FAILURE_DROPPED));
+    }
+
+    private void deploy(boolean withOrders) {
+        hasOrders = withOrders;
+        cluster.sim().ids().forEach(cluster.sim()::restart);
+        cluster.sim().runFor(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void aCancelledWorkflowWaitsForTheCodeOfItsCompensations() {
+        start(5);
+        node().workflows().start(Order.class, "o", "");
+        cluster.sim().runFor(Duration.ofSeconds(2));
+        deploy(false);
+        node().workflows().execution("order", "o").cancel();
+        cluster.sim().runFor(MINUTE);
+        assertEquals(1, listed(ProblemKind.STRANDED_WORK).size());
+
+        deploy(true);
+        assertEquals(1, refunds);
+        assertEquals(
+                WorkflowState.CANCELLED,
+                node().workflows().execution("order", "o").describe().state());
     }
 
     @Test

@@ -63,9 +63,7 @@ public record GroupContext(
                         () -> Math.max(
                                 environment.clock().millis(), state.state().logMillis()),
                         () -> state.term() >= term.getAsLong(),
-                        () -> node.peerAdmission()
-                                .peerRegistry()
-                                .memberBelow(HandshakeInfo.LEVEL_MANY_KEYS, members.get())));
+                        () -> node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_MANY_KEYS)));
     }
 
     /** Returns the time with which a leader stamps an entry. */

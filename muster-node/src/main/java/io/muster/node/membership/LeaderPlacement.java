@@ -41,7 +41,7 @@ public final class LeaderPlacement {
     private final Duration election;
     private final LeaderPriority priority;
     private final LogStallDetector stallDetector = new LogStallDetector();
-    private final SlowDiskDetector slowDisk = new SlowDiskDetector();
+    private final SlowDiskDetector slowDisk = new SlowDiskDetector(peer -> peers().mayLead(peer));
     private boolean leads;
     private LongFunction<ReplicaStanding> standings = key -> ReplicaStanding.SERVING;
     // The term in which this node began to transfer its leadership, or 0 if it has not.
@@ -154,7 +154,12 @@ public final class LeaderPlacement {
             holdNanos = rotatedTo == 0 ? election.toNanos() : Math.min(2 * holdNanos, HOLD_NANOS_MAX);
             rotateAt = now + holdNanos;
             rotatedTo = next;
-            transfer(next, refusal -> {});
+            // A slow disk is better than a full one.
+            if (standings.apply(next).kind() == ReplicaStanding.Kind.SLOW) {
+                submit(next, refusal -> {});
+            } else {
+                transfer(next, refusal -> {});
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.node.membership;
 import io.muster.duty.ConfinedTo;
 import io.muster.raft.Status;
 import java.time.Duration;
+import java.util.function.LongPredicate;
 
 /**
  * Finds out whether a leader stores entries much later than a follower does. It applies no entry before it has stored
@@ -20,6 +21,7 @@ final class SlowDiskDetector {
     /** An idle group tells nothing about the disk. */
     private static final long VALID_NANOS = Duration.ofMinutes(5).toNanos();
 
+    private final LongPredicate mayLead;
     private long last;
     // The index of the entry that is being timed, or 0.
     private long timed;
@@ -27,6 +29,11 @@ final class SlowDiskDetector {
     private long peerNanos;
     private int slowSamples;
     private long sampledAt;
+
+    /** Creates a detector that compares only with the voters that could take over. */
+    SlowDiskDetector(LongPredicate mayLead) {
+        this.mayLead = mayLead;
+    }
 
     /** Follows the status of the replica. */
     void observe(Status seen, long now) {
@@ -39,7 +46,7 @@ final class SlowDiskDetector {
         if (timed == 0) {
             return;
         }
-        if (peerNanos < 0 && isStoredByAPeer(seen)) {
+        if (peerNanos < 0 && seen.durable() < timed && isStoredByAPeer(seen)) {
             peerNanos = now - appendedAt;
         }
         if (seen.durable() >= Math.min(timed, last)) {
@@ -51,7 +58,10 @@ final class SlowDiskDetector {
     private boolean isStoredByAPeer(Status seen) {
         // This runs for most batches, so it allocates nothing.
         for (int i = 0; i < seen.peers().size(); i++) {
-            if (seen.peers().get(i).match() >= timed) {
+            Status.PeerStatus peer = seen.peers().get(i);
+            if (peer.match() >= timed
+                    && mayLead.test(peer.peer())
+                    && seen.membership().electorate().contains(peer.peer())) {
                 return true;
             }
         }

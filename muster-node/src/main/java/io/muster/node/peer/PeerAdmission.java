@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -310,6 +311,14 @@ public final class PeerAdmission implements HandshakePolicy {
                 moves.put(theirs.key(), theirs.info().address());
             }
         }
+    }
+
+    /** Returns a member that has not shown a level, or null. It considers all groups, because a shard can move. */
+    public @Nullable String memberBelow(int level) {
+        return logs.groups().get().stream()
+                .flatMap(group -> Stream.ofNullable(peerRegistry.memberBelow(level, group.membership())))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Passes on the new addresses that members have told in their probes since the last call. */

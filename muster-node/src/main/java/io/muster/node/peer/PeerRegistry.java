@@ -363,7 +363,8 @@ public final class PeerRegistry {
     }
 
     /** Returns the id of a member that keeps state and has not shown a {@link HandshakeInfo#level}, or null. */
-    public @Nullable String memberBelow(int level, Membership members) {
+    @Nullable
+    String memberBelow(int level, Membership members) {
         for (Membership.Member member : members.members()) {
             HandshakeInfo last = of(member.key());
             if (member.key() != self

@@ -107,6 +107,7 @@ public final class TimerDriver {
     public void stop() {
         unsubscribe.run();
         driver.stop();
+        progress.close();
         resetGauges();
     }
 

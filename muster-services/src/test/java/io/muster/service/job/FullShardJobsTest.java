@@ -205,7 +205,7 @@ class FullShardJobsTest {
 
         assertEquals("12", quote.request("price", "", String.class, "once", LIMIT));
         quote.await(LIMIT);
-        assertEquals(List.of(), quote.history());
+        assertCode("MUSTER-0987", quote::history);
         assertEquals("12", quote.request("price", "", String.class, "once", LIMIT));
         assertEquals(Optional.of("quoted"), quote.published("stage", String.class));
 

@@ -1,5 +1,6 @@
 package io.muster.service.mixed;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.RequestException;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
@@ -100,8 +102,12 @@ final class MixedRun {
     }
 
     private static String command(long seed, List<Workload> workloads) {
-        boolean evicts = workloads.stream().anyMatch(EvictionWorkload.class::isInstance);
-        return evicts ? command(seed).replace("allServicesKeepTheirPromises", "fullShardsEvict") : command(seed);
+        String test = workloads.getFirst() instanceof EvictionWorkload
+                ? "fullShardsEvict"
+                : workloads.getFirst() instanceof BlockedWorkload
+                        ? "blockedWorkIsListed"
+                        : "allServicesKeepTheirPromises";
+        return command(seed).replace("allServicesKeepTheirPromises", test);
     }
 
     static String command(long seed) {
@@ -195,6 +201,7 @@ final class MixedRun {
                 .map(workload -> workload.getClass().getSimpleName())
                 .toList());
         workloads.forEach(workload -> workload.verify(services));
+        assertEquals(Set.of(), BlockedWorkload.listed(services), "the stuck work of a healthy cluster");
         List<String> joined =
                 sim.ids().subList(cluster.shape().founders(), cluster.shape().nodes());
         if (cluster.shape().placed()
@@ -228,6 +235,9 @@ final class MixedRun {
         assertFalse(Residue.of(cluster, Instant.EPOCH).isEmpty(), "the probe sees nothing before the retentions end");
         sim.jump(RETENTIONS);
         Instant since = anyNode().node().host().clock().instant();
+        // The list of the failures that have just been dropped has a retention of its own.
+        sim.runFor(Duration.ofSeconds(10));
+        sim.jump(Duration.ofDays(8));
         sim.runFor(Duration.ofSeconds(3));
         sim.runUntil("all nodes to be ready", TIMEOUT, cluster::ready);
         workloads.forEach(workload -> workload.verifyGone(anyNode()));

@@ -111,6 +111,25 @@ class MixedRunTest {
                         .toList());
     }
 
+    /** It needs a further minute of virtual time, and so has its own seeds. */
+    @Test
+    @Tag("deep")
+    void blockedWorkIsListedUnderFaults() {
+        Tally tally = new Tally();
+        long[] seeds = Arrays.copyOf(seeds(), Math.min(seeds().length, 8));
+        for (long seed : seeds) {
+            MixedRun.run(
+                    seed,
+                    List.of(
+                            new BlockedWorkload(tally),
+                            new TopicWorkload(tally),
+                            new CollectionWorkload(Keys.SENT, tally)),
+                    tally);
+        }
+        System.out.println("mixed run with blocked work: " + tally);
+        assertTrue(seeds.length < 8 || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("blocked")));
+    }
+
     @Test
     @Tag("deep")
     void theOracleOfTransfersFailsWithoutIdempotencyKeys() {

@@ -1,12 +1,16 @@
 package io.muster.service.internal.problems;
 
+import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.service.internal.Waits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -15,8 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class PlannedStops {
     private static final String TOPIC = "muster.alerts.stopping";
-    private static final Duration RESTART = Duration.ofMinutes(3);
-    private static final Duration NOTICE = Duration.ofMillis(500);
+    static final Duration RESTART = Duration.ofMinutes(3);
+    private static final Duration ROUND = Duration.ofMillis(100);
+    private static final int ROUNDS = 10;
 
     private final MusterNode node;
     private final Map<String, Long> excusedUntil = new ConcurrentHashMap<>();
@@ -37,15 +42,36 @@ public final class PlannedStops {
         excusedUntil.put(member, Waits.deadline(node.host(), RESTART));
     }
 
-    /** Tells the other members, once, that this node stops. One that is not told raises its alerts as usual. */
+    /**
+     * Tells the other members, once, that this node stops. One that is not told raises its alerts as usual. A node that
+     * is not ready says nothing, so that a loop of failed starts is not excused for ever.
+     */
     public void announce() {
-        if (announced.compareAndSet(false, true)) {
+        List<ClusterStatus> groups = announced.getAndSet(true) ? List.of() : NodeProblems.groups(node);
+        if (groups.stream().anyMatch(ClusterStatus::ready)
+                && groups.stream().allMatch(group -> group.failure() == null)) {
             excuse(node.id());
-            byte[] id = node.id().getBytes(StandardCharsets.UTF_8);
-            CompletableFuture<?>[] sent = NodeProblems.peers(NodeProblems.groups(node)).keySet().stream()
-                    .map(member -> node.requests().send(member, TOPIC, id, NOTICE))
-                    .toArray(CompletableFuture<?>[]::new);
-            Waits.doneUninterruptibly(node.host(), CompletableFuture.allOf(sent), NOTICE);
+            tell(NodeProblems.peers(groups).keySet());
+        }
+    }
+
+    /** Repeats the notice, because the member that has restarted before this one may still be connecting. */
+    private void tell(Set<String> members) {
+        byte[] id = node.id().getBytes(StandardCharsets.UTF_8);
+        Set<String> untold = new ConcurrentSkipListSet<>(members);
+        for (int round = 0; round < ROUNDS && !untold.isEmpty(); round++) {
+            CompletableFuture<Boolean> told = new CompletableFuture<>();
+            for (String member : untold) {
+                var unused = node.requests()
+                        .send(member, TOPIC, id, ROUND.multipliedBy(ROUNDS))
+                        .thenRun(() -> {
+                            untold.remove(member);
+                            if (untold.isEmpty()) {
+                                told.complete(true);
+                            }
+                        });
+            }
+            Waits.doneUninterruptibly(node.host(), told, ROUND);
         }
     }
 

@@ -48,7 +48,7 @@ public final class ProblemChanges {
             boolean due = !known.posted()
                     && now - known.firstSeen() >= lastingNanos
                     && isPoster(problem, view.posters())
-                    && !expected.test(problem);
+                    && (now - known.firstSeen() >= PlannedStops.RESTART.toNanos() || !expected.test(problem));
             if (due) {
                 changes.add(new Change(problem.withoutExample(), false));
             }

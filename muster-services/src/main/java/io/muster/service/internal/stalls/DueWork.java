@@ -11,6 +11,7 @@ public final class DueWork {
     private final WorkKind kind;
     private final String subject;
     private volatile long since;
+    private boolean closed;
     private volatile Reason reason = new Reason("", "");
 
     private record Reason(String cause, String example) {}
@@ -30,9 +31,9 @@ public final class DueWork {
     }
 
     /** Records that the work is due, and why an attempt has not moved it. */
-    public void heldUp(String cause, String example) {
+    public synchronized void heldUp(String cause, String example) {
         reason = new Reason(cause, example);
-        if (!due.contains(this)) {
+        if (!closed && !due.contains(this)) {
             since = host.nanoTime();
             due.add(this);
         }
@@ -43,7 +44,13 @@ public final class DueWork {
         since = host.nanoTime();
     }
 
-    /** Records that the work is done, is no longer due, or has left this node. */
+    /** Records that the work has left this node, although a thread may still report on it. */
+    public synchronized void close() {
+        closed = true;
+        end();
+    }
+
+    /** Records that the work is done, or is no longer due. */
     public void end() {
         due.remove(this);
     }

@@ -27,8 +27,8 @@ public final class WorkTrend {
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private long nextSample;
 
-    /** The work at one time. */
-    public record Sample(Instant time, WorkCounts counts) {}
+    /** The work at one time, and the clients that were connected to this member. */
+    public record Sample(Instant time, WorkCounts counts, long clients) {}
 
     WorkTrend(Services services) {
         this.services = services;
@@ -50,18 +50,25 @@ public final class WorkTrend {
     private Duration step() {
         if (!Waits.left(host, nextSample).isPositive()) {
             nextSample = Waits.deadline(host, EVERY);
-            add(count());
+            add(sample());
         }
         return Driver.IDLE;
     }
 
-    private Sample count() {
+    private WorkCounts count() {
         WorkCounts executions = services.runs(Service.WORKFLOWS)
                 ? services.unwrap(WorkflowModule.class).counts()
                 : WorkCounts.NONE;
         WorkCounts calls =
                 services.runs(Service.ENTITIES) ? new EntityInspection(services.entities()).counts() : WorkCounts.NONE;
-        return new Sample(host.clock().instant(), executions.plus(calls));
+        return executions.plus(calls);
+    }
+
+    private Sample sample() {
+        return new Sample(
+                host.clock().instant(),
+                count(),
+                services.node().metrics().getOrDefault("muster_clients_connected", 0L));
     }
 
     private synchronized void add(Sample sample) {
@@ -78,7 +85,7 @@ public final class WorkTrend {
             all = new ArrayList<>(samples);
         }
         try {
-            all.addAll(hasWork() ? List.of(count()) : List.of());
+            all.add(sample());
         } catch (MusterException e) {
             Driver.LOG.log(Level.DEBUG, () -> "the work was not counted: " + e.getMessage());
         }

@@ -58,9 +58,7 @@ record WorkflowRoutes(Supplier<Services> services) {
                 Route.of(
                         Operation.WORKFLOWS_EXECUTION, WorkflowViews.Execution.class, in -> new WorkflowViews(in.caller)
                                 .execution(details(in))),
-                Route.list(Operation.WORKFLOWS_HISTORY, WorkflowViews.Step.class, in -> details(in).steps().stream()
-                        .map(new WorkflowViews(in.caller)::step)
-                        .toList()),
+                Route.list(Operation.WORKFLOWS_HISTORY, WorkflowViews.Step.class, this::history),
                 Route.list(Operation.WORKFLOWS_RETRY_PREVIEW, RetryStep.class, this::previewRetry),
                 Route.of(Operation.WORKFLOWS_PUBLISHED, Map.class, in -> new WorkflowViews(in.caller)
                         .execution(execution(in).details())
@@ -117,6 +115,15 @@ record WorkflowRoutes(Supplier<Services> services) {
             search = search.withAttribute(attribute.getKey(), attribute.getValue());
         }
         return search;
+    }
+
+    private List<WorkflowViews.Step> history(Arguments in) {
+        List<WorkflowDetails.Step> steps = details(in).steps();
+        if (steps.isEmpty()) {
+            // It throws if the steps were evicted.
+            var unused = execution(in).history();
+        }
+        return steps.stream().map(new WorkflowViews(in.caller)::step).toList();
     }
 
     private WorkflowDetails details(Arguments in) {

@@ -102,11 +102,4 @@ final class Dispatcher {
     boolean isEmpty() {
         return limits == null && keys.isEmpty() && spent.isEmpty();
     }
-
-    /** Returns whether tickets wait for something else than the credits of a rate, which return by themselves. */
-    boolean waitsForHolders() {
-        boolean rated = limits != null
-                && (!within(0, 0, credits, limits.rate()) || (eligible.isEmpty() && limits.keyRate() != null));
-        return !rated && (!eligible.isEmpty() || keys.values().stream().anyMatch(key -> !key.waiting.isEmpty()));
-    }
 }

@@ -336,15 +336,4 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         });
         return List.copyOf(names);
     }
-
-    /** Returns the queues in which work waits for a permit to be returned, each with a hash of the holders. */
-    Map<String, Integer> blocked() {
-        Map<String, Integer> holders = new TreeMap<>();
-        dispatchers.forEach((name, dispatcher) -> {
-            if (!settingsOrNone(name).paused() && dispatcher.waitsForHolders()) {
-                holders.put(name, dispatcher.holders.hashCode());
-            }
-        });
-        return holders;
-    }
 }

@@ -7,6 +7,7 @@ import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongBiFunction;
 
@@ -15,10 +16,12 @@ public final class PartTables {
     private final Tables tables;
     private final String prefix;
     private final ShardId shard;
+    private final IntSupplier level;
     private final List<LongSupplier> weights = new ArrayList<>();
     private long bytes;
 
-    PartTables(Tables tables, String part, ShardId shard) {
+    PartTables(Tables tables, String part, ShardId shard, IntSupplier level) {
+        this.level = level;
         this.tables = tables;
         this.prefix = part + ".";
         this.shard = shard;
@@ -27,6 +30,11 @@ public final class PartTables {
     /** Returns the shard. */
     public ShardId shard() {
         return shard;
+    }
+
+    /** Returns the command level of the shard. It is not known while the tables are being declared. */
+    public int level() {
+        return level.getAsInt();
     }
 
     /** Declares a table; {@code weight} estimates the heap bytes of a row, which count against the shard's limit. */

@@ -64,7 +64,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     ShardState(ShardId id, List<ShardPart<?, ?, ?>> declared) {
         this.id = id;
-        this.own = new PartTables(tables, "shard", id);
+        this.own = new PartTables(tables, "shard", id, this::currentLevel);
         this.token = own.counter("token");
         this.shards = own.counter("shards");
         this.upgradedTo = own.counter("level");
@@ -328,7 +328,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
         Mounted(ShardPart<P, C, R> part) {
             this.part = part;
-            this.declared = new PartTables(tables, part.name(), id);
+            this.declared = new PartTables(tables, part.name(), id, ShardState.this::currentLevel);
             this.logic = part.logic().apply(declared);
         }
 

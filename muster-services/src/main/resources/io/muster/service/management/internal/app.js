@@ -116,9 +116,10 @@ function showReleases(groups) {
 
 async function overview() {
   // The problems and the members need no quorum, so they are shown even if another call fails.
-  const rest = Promise.all([call('shards'), call('placement'), call('releases'), call('events/recent', { after: state.events[0]?.id ?? '' })]);
+  const rest = Promise.all([call('shards'), call('placement'), call('releases'), call('events/recent', { after: state.events[0]?.id ?? '' }),
+    call('work').then(showWork)]);
   rest.catch(() => {});
-  const [problems, members] = await Promise.all([call('problems'), call('members'), call('work').then(showWork)]);
+  const [problems, members] = await Promise.all([call('problems'), call('members')]);
   showProblems(problems);
   show('members', ...members.map(member => memberTile(member, state.node.groups[0], problems)));
   const spare = state.node.failuresTolerated;

@@ -1,10 +1,12 @@
 // The waiting, running and failed work on the overview. The node keeps the trend, so it is there when the page opens.
 import { chart } from './chart.js';
-import { byId } from './common.js';
+import { byId, state } from './common.js';
 
 export function showWork(samples) {
-  byId('work').hidden = !samples.length;
-  if (!samples.length) return;
+  const clients = samples.at(-1)?.clients;
+  byId('clients').textContent = clients ? `${clients} client${clients > 1 ? 's are' : ' is'} connected to this node.` : '';
+  byId('work').hidden = !samples.length || !['workflows', 'entities'].some(name => state.node.services.includes(name));
+  if (byId('work').hidden) return;
   // The node's clock may differ from the browser's.
   const offset = performance.now() - new Date(samples.at(-1).time);
   const at = sample => offset + new Date(sample.time).getTime();

@@ -41,7 +41,7 @@ public final class Replies {
     public record Reply(Kind kind, Bytes body, long until, boolean brief) {}
 
     Replies(PartTables tables) {
-        tables.add("replies", rows, rows::weight);
+        tables.add("replies", rows, () -> rows.weight(tables.level()));
         sweep = tables.timers("sweep", String.class);
     }
 

@@ -1,6 +1,5 @@
 package io.muster.service.entity.internal.inbox;
 
-import io.muster.LargeMap;
 import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
@@ -13,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +25,15 @@ import org.jspecify.annotations.Nullable;
 final class ReplyRows extends Rows {
     private static final int ROW_BYTES = 250;
 
+    /** What a reply to a key weighs from command level 5, where every member packs it. */
+    private static final int PACKED_ROW_BYTES = 56;
+
     private final TypeCodec<String> ids = ServiceCodecs.of(String.class);
     private final TypeCodec<Reply> replies = ServiceCodecs.of(Reply.class);
     private final Map<String, Row> brief = new HashMap<>();
     private final ArrayDeque<Row> briefOrder = new ArrayDeque<>();
     private final ArrayDeque<Row> overtaken = new ArrayDeque<>();
-    private final LargeMap<String, Row> keyed = new LargeMap<>();
-    private final TreeSet<Row> keyedOrder = new TreeSet<>();
+    private final KeyedReplies keyed = new KeyedReplies();
     private long digest;
     private long weight;
 
@@ -47,10 +48,7 @@ final class ReplyRows extends Rows {
     @Nullable
     Reply find(String id) {
         Row row = brief.get(id);
-        if (row == null && !keyed.isEmpty()) {
-            row = keyed.get(id);
-        }
-        return row == null ? null : row.reply;
+        return row == null ? keyed.find(id) : row.reply;
     }
 
     /** Returns the brief or the other reply that expires first, or null. */
@@ -59,7 +57,8 @@ final class ReplyRows extends Rows {
         if (isBrief) {
             return briefOrder.peekFirst();
         }
-        return keyedOrder.isEmpty() ? null : keyedOrder.first();
+        KeyedReplies.Expiry first = keyed.first();
+        return first == null ? null : row(first.id(), Objects.requireNonNull(keyed.find(first.id())));
     }
 
     void put(String id, Reply reply) {
@@ -80,8 +79,7 @@ final class ReplyRows extends Rows {
         digest += row.digest;
         weight += row.weight;
         if (!row.reply.brief()) {
-            keyed.put(row.id, row);
-            keyedOrder.add(row);
+            keyed.add(row.id, row.reply);
             return;
         }
         brief.put(row.id, row);
@@ -102,10 +100,9 @@ final class ReplyRows extends Rows {
             subtract(row);
             return;
         }
-        row = keyed.isEmpty() ? null : keyed.remove(id);
-        if (row != null) {
-            keyedOrder.remove(row);
-            subtract(row);
+        Reply removed = keyed.remove(id);
+        if (removed != null) {
+            subtract(row(id, removed));
         }
     }
 
@@ -123,8 +120,8 @@ final class ReplyRows extends Rows {
         weight -= row.weight;
     }
 
-    long weight() {
-        return weight;
+    long weight(int level) {
+        return level >= 5 ? weight - (long) (ROW_BYTES - PACKED_ROW_BYTES) * keyed.size() : weight;
     }
 
     @Override
@@ -140,18 +137,19 @@ final class ReplyRows extends Rows {
     @Override
     protected Consumer<Packer> freeze() {
         List<Row> frozenBrief = new ArrayList<>(briefOrder);
-        Map<String, Row> frozenKeyed = keyed.freeze();
+        Consumer<BiConsumer<String, Reply>> frozenKeyed = keyed.freeze();
+        int count = size();
         return out -> {
-            out.map(frozenBrief.size() + frozenKeyed.size());
-            frozenBrief.forEach(row -> write(out, row));
-            frozenKeyed.forEach((id, row) -> write(out, row));
+            out.map(count);
+            frozenBrief.forEach(row -> write(out, row.id, row.reply));
+            frozenKeyed.accept((id, reply) -> write(out, id, reply));
             out.end();
         };
     }
 
-    private void write(Packer out, Row row) {
-        ids.write(out, row.id);
-        replies.write(out, row.reply);
+    private void write(Packer out, String id, Reply reply) {
+        ids.write(out, id);
+        replies.write(out, reply);
     }
 
     @Override
@@ -159,7 +157,7 @@ final class ReplyRows extends Rows {
         brief.clear();
         briefOrder.clear();
         keyed.clear();
-        keyedOrder.clear();
+
         digest = 0;
         weight = 0;
     }
@@ -169,7 +167,12 @@ final class ReplyRows extends Rows {
     protected void load(Unpacker in) {
         List<Row> rows = new ArrayList<>();
         for (int left = in.map(); left > 0; left--) {
-            rows.add(row(Objects.requireNonNull(ids.read(in)), Objects.requireNonNull(replies.read(in))));
+            Row row = row(Objects.requireNonNull(ids.read(in)), Objects.requireNonNull(replies.read(in)));
+            if (row.reply.brief()) {
+                rows.add(row);
+            } else {
+                add(row);
+            }
         }
         in.end();
         rows.sort(null);

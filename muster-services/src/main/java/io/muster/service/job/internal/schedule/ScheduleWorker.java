@@ -120,10 +120,12 @@ final class ScheduleWorker implements PartWorker {
             }
             after = fire(batch, refusals);
         }
+        if (!refusals.isEmpty()) {
+            stalls.failed(WorkKind.RELAY, subject, refusals.getFirst());
+        }
+        // Afterwards, because the leadership may end at any moment.
         if (refusals.isEmpty() || !leader.active()) {
             stalls.clear(subject);
-        } else {
-            stalls.failed(WorkKind.RELAY, subject, refusals.getFirst());
         }
     }
 

@@ -60,7 +60,7 @@ class ReplyRowsTest {
                 table.rows().values().stream()
                         .mapToLong(reply -> 250L + reply.body().size())
                         .sum(),
-                rows.weight());
+                rows.weight(4));
         for (boolean brief : new boolean[] {true, false}) {
             ReplyRows.Row first = rows.first(brief);
             assertEquals(firstInTable(brief), first == null ? "" : first.id());
@@ -72,7 +72,7 @@ class ReplyRowsTest {
         own.add("replies", rows);
         SplittableRandom random = new SplittableRandom(1);
         for (int step = 0; step < 3000; step++) {
-            String id = "default.1:" + random.nextInt(60);
+            String id = "default.1:" + random.nextInt(step < 1500 ? 60 : 300);
             int choice = random.nextInt(40);
             if (choice == 0) {
                 copy(earlier, own);
@@ -82,7 +82,11 @@ class ReplyRowsTest {
                 rows.remove(id);
                 table.remove(id);
             } else {
-                Reply reply = new Reply(Replies.Kind.RETURNED, Bytes.of(new byte[choice]), step / 8, choice < 32);
+                Reply reply = new Reply(
+                        Replies.Kind.RETURNED,
+                        Bytes.of(new byte[choice * 4]),
+                        step / 8 + (choice < 25 ? 0 : choice),
+                        choice < 25);
                 rows.put(id, reply);
                 rows.limitBrief(BRIEF_MAX);
                 table.put(id, reply);

@@ -114,15 +114,25 @@ final class Eviction implements FinishedWork {
         closed.remove(entry);
     }
 
-    /** Removes an old failure whose key no longer refuses duplicates, because a new start takes its place. */
-    void release(RunKey key, long now) {
-        ClosedEntry entry = closed.entry(key);
+    /**
+     * Frees the key of an execution that has outlasted its retention and its key window, for a new start. A start with
+     * the same input repeats the work, and so loses no failure.
+     */
+    void release(JournalCommand.Start start, long now) {
+        ClosedEntry entry = closed.entry(start.key());
         Terms terms = entry == null ? null : entry.lane().terms();
-        if (entry != null
-                && terms != null
-                && terms.rank() == Terms.Rank.OLD_FAILURE
-                && entry.closed() + terms.keyWindow() <= now) {
+        if (entry == null
+                || terms == null
+                || entry.closed() + Math.max(terms.keyWindow(), Terms.DEFAULT_MILLIS) > now) {
+            return;
+        }
+        Origin origin = closed.copy(entry).execution().origin();
+        if (origin.spec().retention() != terms.retention()) {
+            if (terms.rank() == Terms.Rank.OLD_FAILURE && origin.inputHash() != start.inputHash()) {
+                tables.losses.add(start.key(), LossTable.Kind.DROPPED, now);
+            }
             closed.remove(entry);
+            tables.scheduleExpiry();
         }
     }
 
@@ -142,12 +152,12 @@ final class Eviction implements FinishedWork {
             if (first == null || first.expires() > now) {
                 break;
             }
-            JournalTables.Copy failure =
-                    level >= 5 && first.lane().rank() == Terms.Rank.FAILURE ? closed.copy(first) : null;
-            Terms longer =
-                    failure == null ? null : terms(first, failure.execution()).prolonged();
-            if (failure != null && longer != null) {
-                closed.replace(first, failure, longer);
+            Terms terms = first.lane().terms();
+            JournalTables.Copy copy =
+                    level >= 5 && (terms == null || terms.prolonged() != null) ? closed.copy(first) : null;
+            Terms longer = copy == null ? null : terms(first, copy.execution()).prolonged();
+            if (copy != null && longer != null) {
+                closed.replace(first, copy, longer);
             } else {
                 remove(first, now);
             }

@@ -299,7 +299,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
 
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
         if (context.level() >= 5) {
-            eviction.release(start.key(), context.entry().time().toEpochMilli());
+            eviction.release(start, context.entry().time().toEpochMilli());
         }
         TakenKey taken = TakenKey.find(tables, start);
         if (taken == null) {

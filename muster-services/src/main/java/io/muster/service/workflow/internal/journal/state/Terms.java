@@ -29,11 +29,14 @@ record Terms(Rank rank, long retention, long keyWindow) {
         OLD_FAILURE
     }
 
-    /** Returns the terms under which a failure stays when these have ended, or null if it goes. */
+    /**
+     * Returns the terms under which an execution stays when these have ended, or null if it goes. The retry of a
+     * failure needs the children that it has given up.
+     */
     @Nullable
     Terms prolonged() {
-        return rank == Rank.FAILURE && retention == DEFAULT_MILLIS
-                ? new Terms(Rank.OLD_FAILURE, FAILURE_MILLIS, keyWindow)
+        return retention == DEFAULT_MILLIS && (rank == Rank.FAILURE || rank == Rank.GIVEN_UP)
+                ? new Terms(rank == Rank.FAILURE ? Rank.OLD_FAILURE : rank, FAILURE_MILLIS, keyWindow)
                 : null;
     }
 

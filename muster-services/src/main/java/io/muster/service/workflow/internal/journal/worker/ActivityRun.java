@@ -238,7 +238,11 @@ final class ActivityRun {
                 throw new InterruptedException("the execution or its leader has ended");
             }
             progress.begin(
-                    "activity '" + type.name() + "' neither returns nor sends a heartbeat",
+                    "activity '" + type.name() + "' neither returns nor sends a heartbeat"
+                            + (type.options().queue().isEmpty()
+                                    ? ""
+                                    : ", and holds a slot of queue "
+                                            + type.options().queue()),
                     step.key().key());
             worker.reportBegun(step.ticket());
             Tracer.Span span = worker.engine().telemetry().activity(step.key(), step.run(), type, attempt);
@@ -442,6 +446,7 @@ final class ActivityRun {
 
     /** Interrupts the attempt of a terminated execution. It records nothing. */
     synchronized void abort() {
+        progress.close();
         if (decided.compareAndSet(false, true) && inCode != null) {
             inCode.interrupt();
         }

@@ -78,6 +78,74 @@ class EvictionTest {
         assertEquals(List.of(0L, 0L), List.of(usage().used(), shard.rows()));
     }
 
+    /** A failure stays for two weeks, and its loss is listed for another. */
+    private void assertEmptyAfterTheFailures() {
+        now += 14 * DAY;
+        for (int i = 0; i < 5; i++) {
+            shard.tick(now);
+        }
+        assertEmptyAfter(7 * DAY + 1000);
+    }
+
+    private List<String> dropped() {
+        return tables.losses.all().keySet().stream()
+                .map(loss -> loss.run().key())
+                .toList();
+    }
+
+    @Test
+    void aFailureOutlastsOnlyTheDefaultRetentionAndOnlyFromLevelFive() {
+        shard.upgrade(4);
+        RunKey early = run("a", "early", 0, WorkflowState.FAILED);
+        now = DAY + 1000;
+        shard.tick(now);
+        assertNull(tables.snapshot(early));
+
+        open();
+        RunKey kept = run("a", "kept", 0, WorkflowState.FAILED);
+        RunKey brief = new RunKey("a", "brief");
+        shard.apply(new JournalCommand.Start(brief, new Origin.Spec(1, 2 * DAY, INPUT), 7, null), now);
+        end(brief, WorkflowState.FAILED);
+        shard.tick(now + 14 * DAY - 1000);
+        shard.reload();
+        assertNull(tables.snapshot(brief));
+        assertTrue(hasJournal(kept));
+        assertEquals(List.of(), dropped());
+
+        shard.tick(now + 14 * DAY + 1000);
+        assertNull(tables.snapshot(kept));
+        assertEquals(List.of("kept"), dropped());
+    }
+
+    @Test
+    void aNewStartReplacesAnOldFailureWhichIsListedUnlessTheInputIsTheSame() {
+        open();
+        RunKey same = run("a", "same", 0, WorkflowState.FAILED);
+        RunKey other = run("a", "other", 0, WorkflowState.FAILED);
+        now = DAY + 1000;
+        shard.tick(now);
+        assertTrue(start(same, 0, 7).created());
+        assertTrue(start(other, 0, 8).created());
+        assertEquals(List.of("other"), dropped());
+    }
+
+    @Test
+    void oldFailuresGiveWayToNewWorkAndAreListed() {
+        open();
+        for (int i = 0; usage().used() + 1000 <= LIMIT; i++) {
+            run("broken", "k" + i, 0, WorkflowState.FAILED);
+        }
+        assertEquals(List.of("broken"), refused());
+        now = DAY + 1000;
+        shard.tick(now);
+        assertTrue(dropped().size() < 5, "they stay until the room is needed");
+        assertEquals(List.of(), refused());
+
+        fill(30, 0);
+        assertTrue(dropped().containsAll(List.of("k0", "k10")), dropped()::toString);
+        assertTrue(usage().used() < LIMIT);
+    }
+
     @Test
     void journalsGoFirstThenUnkeyedJobsThenResultsAndFailuresStay() {
         open();
@@ -97,7 +165,7 @@ class EvictionTest {
         assertTrue(tables.snapshot(keyed).evicted());
         assertTrue(hasJournal(failed));
         assertTrue(usage().used() < LIMIT);
-        assertEmptyAfter(DAY);
+        assertEmptyAfterTheFailures();
     }
 
     @Test
@@ -150,11 +218,14 @@ class EvictionTest {
         shard.tick(60 * MINUTE + 1000);
         assertNull(tables.snapshot(brief));
 
+        now = 6 * DAY;
+        shard.tick(now);
+        shard.limit(1, false);
         now = 7 * DAY - 1;
         shard.tick(now);
         assertTrue(tables.snapshot(lasting).evicted());
         assertFalse(start(lasting, 0, 7).created());
-        assertEmptyAfter(2000);
+        assertEmptyAfterTheFailures();
     }
 
     @Test
@@ -223,6 +294,10 @@ class EvictionTest {
                 List.of(false, false, true),
                 children.stream().map(child -> tables.snapshot(child).evicted()).toList());
         assertTrue(hasJournal(children.getFirst()));
+
+        now += 3 * DAY;
+        shard.tick(now);
+        assertTrue(hasJournal(children.getFirst()), "the retry of a failed parent needs it");
     }
 
     @Test
@@ -246,7 +321,7 @@ class EvictionTest {
         assertTrue(tables.snapshot(first).evicted());
         assertFalse(tables.snapshot(young).evicted());
         assertTrue(hasJournal(failed));
-        assertEmptyAfter(DAY + 1000);
+        assertEmptyAfterTheFailures();
     }
 
     private void restartBeforeTheFirstStep(String name) {

@@ -1,0 +1,55 @@
+package io.muster.service;
+
+import io.muster.MusterNode;
+import io.muster.service.backup.internal.BackupSchedule;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.internal.problems.ProblemMonitor;
+import io.muster.service.internal.problems.ProblemSource;
+import io.muster.service.schedule.TaskStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Connects the services of a member to its monitor of problems, and that to the webhook. */
+record ServiceProblems(Services services, boolean schedulesBackups) {
+    /** Starts the monitor with those parts that can have problems. */
+    ProblemMonitor monitor(Stream<?> parts, Optional<AlertWebhook> alerts) {
+        MusterNode node = services.node();
+        List<ProblemSource> sources = node.config().membership().witness()
+                ? List.of()
+                : Stream.concat(
+                                parts.filter(ProblemSource.class::isInstance).map(ProblemSource.class::cast),
+                                Stream.<ProblemSource>of(this::findTasks))
+                        .toList();
+        Optional<AlertWebhook> poster = alerts.filter(AlertWebhook::postsProblems);
+        ProblemMonitor monitor = ProblemMonitor.start(node, poster.isPresent(), this::unready, sources);
+        poster.ifPresent(webhook -> webhook.watch(monitor, node.host()));
+        return monitor;
+    }
+
+    private Optional<String> unready() {
+        if (services.draining()) {
+            return Optional.of("the node is stopping");
+        }
+        return services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty();
+    }
+
+    private void findTasks(Findings findings) {
+        if (services.runs(Service.LOCKS)) {
+            findings.add("tasks", () -> services.tasks().notRunning().stream()
+                    .map(task -> ProblemKind.TASK_NOT_RUNNING.inCluster(
+                            task.kind().name().toLowerCase(Locale.ROOT) + " " + task.name(),
+                            task.state() == TaskStatus.State.FAILING
+                                    ? "it has failed, and waits for its next start"
+                                    : "no node is a candidate for it",
+                            1,
+                            ""))
+                    .toList());
+        }
+        if (schedulesBackups) {
+            findings.add("backups", () -> BackupSchedule.problems(services.schedules()));
+        }
+    }
+}
