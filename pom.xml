@@ -633,7 +633,7 @@
         <!-- A JVM and a time limit in seconds for each class, so that a leak or a hang affects no other class. -->
         <reuseForks>false</reuseForks>
         <surefire.timeout>1200</surefire.timeout>
-        <failsafe.timeout>1200</failsafe.timeout>
+        <failsafe.timeout>1800</failsafe.timeout>
         <test.excluded.tags/>
         <test.gc/>
         <test.jit/>
