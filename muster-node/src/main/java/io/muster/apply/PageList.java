@@ -3,7 +3,7 @@ package io.muster.apply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
@@ -125,6 +125,8 @@ final class PageList {
     /** Returns the contents of the present pages, the oldest first. Any thread may read them later. */
     Iterable<byte[]> freeze() {
         List<@Nullable Page> frozen = new ArrayList<>(pages);
-        return () -> frozen.stream().filter(Objects::nonNull).map(Page::content).iterator();
+        return () -> frozen.stream()
+                .flatMap(page -> page == null ? Stream.empty() : Stream.of(page.content()))
+                .iterator();
     }
 }
