@@ -93,11 +93,7 @@ public record GroupFactory(
         if (!stateless && !config().client() && environment.comparesReplicas()) {
             state.compareWithPeers(divergenceContext(name, id, handler, restored, made));
         }
-        long replayed = restored.terms().lastIndex();
-        state.tracer()
-                .traceWith(entry -> entry.index() <= replayed
-                        ? null
-                        : node.metrics().telemetry().startWrite("muster.apply", name, entry));
+        traceApplies(name, state, restored.terms().lastIndex());
         GroupContext groupContext = new GroupContext(
                 id,
                 name,
@@ -140,6 +136,13 @@ public record GroupFactory(
         handle.localWhile(driver.placement()::holds);
         waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
+    }
+
+    private void traceApplies(String name, GroupStateMachine state, long replayed) {
+        state.tracer()
+                .traceWith(entry -> entry.index() <= replayed
+                        ? null
+                        : node.metrics().telemetry().startWrite("muster.apply", name, entry));
     }
 
     /** Tells the handler where the stored log ends, and gives a gate to a group of the application. */

@@ -89,7 +89,11 @@ class DeadMemberCleanupTest {
     }
 
     @Test
-    void aNewTermDoesNotStartTheTimeAgain() { away.add("n3"); assertEquals(List.of(), after(0, 1, voters(5))); assertEquals(removalOf("n3"), after(10 * MINUTE, 3, voters(5))); }
+    void aNewTermDoesNotStartTheTimeAgain() {
+        away.add("n3");
+        assertEquals(List.of(), after(0, 1, voters(5)));
+        assertEquals(removalOf("n3"), after(10 * MINUTE, 3, voters(5)));
+    }
 
     @Test
     void atTheMinimumVoterCountDeadLearnersAreRemovedButDeadVotersAreKept() {

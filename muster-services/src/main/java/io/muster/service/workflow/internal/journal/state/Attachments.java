@@ -212,6 +212,7 @@ public final class Attachments {
         add(key, new Request(id, open.number(), open.hash(), answer));
     }
 
+    /** Returns the checkpoints of a run, by slot. */
     public SortedMap<Integer, Checkpoint> checkpoints(long serial) {
         SortedMap<Integer, Checkpoint> found = new TreeMap<>();
         for (Slot.Key key : checkpointKeys.subSet(new Slot.Key(serial, 0), new Slot.Key(serial + 1, 0))) {
