@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that a standby has passed since its newest snapshot. Confined to its caller. */
@@ -81,7 +82,7 @@ final class LogTail {
     }
 
     /** Makes a base by applying the entries with this node's code, which has {@code changed} for some write or not. */
-    CompletableFuture<List<Payload>> replay(boolean changed) {
-        return group.tasks().baseOfReplay(seal, from, entries, changed);
+    CompletableFuture<List<Payload>> replay(boolean changed, LongConsumer running) {
+        return group.tasks().baseOfReplay(seal, from, entries, changed, running);
     }
 }

@@ -4,6 +4,7 @@ import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
+import io.muster.log.LogFailedException;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.NodeStorage;
 import io.muster.record.RecordFormat;
@@ -77,6 +78,9 @@ public final class OutlineFile {
                 }
             }
             stored = content;
+        } catch (UncheckedIOException e) {
+            // A later attempt may succeed, and without the outlines a changed type could be misread.
+            throw new LogFailedException(NAME, 0, "cannot read the record of earlier builds", e);
         }
     }
 

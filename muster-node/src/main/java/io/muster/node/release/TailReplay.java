@@ -6,6 +6,7 @@ import io.muster.raft.Payload;
 import io.muster.release.Switch;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TailReplay {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int NAMES_MAX = 5;
+    private static final Duration WRITE_MAX = Duration.ofSeconds(5);
 
     private final ReleasedGroup group;
     private final ActiveOutline outline;
@@ -28,6 +30,10 @@ final class TailReplay {
     private @Nullable CompletableFuture<List<Payload>> base;
     private String replayed = "";
     private volatile @Nullable String obstacle;
+    private volatile @Nullable Running running;
+
+    /** The entry that the replay runs, and since when. */
+    private record Running(long index, long since) {}
 
     TailReplay(ReleasedGroup group, ActiveOutline outline) {
         this.group = group;
@@ -37,12 +43,18 @@ final class TailReplay {
     /** Returns why this node cannot replay the writes, or null if it has not found a reason. */
     @Nullable
     String obstacle() {
-        return obstacle;
+        // Only a replica can void a write, and the status must say so before the liveness probe ends this process.
+        long limit = Math.min(
+                WRITE_MAX.toNanos(), group.node().config().health().stuckAfter().toNanos() / 2);
+        Running write = running;
+        return obstacle == null && write != null && group.now() - write.since >= limit
+                ? "its replay does not return from the write at index " + write.index
+                : obstacle;
     }
 
     /** Returns whether a replay may still give a base. */
     boolean isUnderWay() {
-        return seal != 0 && obstacle == null;
+        return seal != 0 && obstacle() == null;
     }
 
     /** Frees the entries and the base. */
@@ -50,6 +62,7 @@ final class TailReplay {
         seal = 0;
         tail = null;
         base = null;
+        running = null;
         obstacle = null;
     }
 
@@ -101,7 +114,7 @@ final class TailReplay {
                         : ", because muster.preset is development. It may have changed " + names);
         obstacle = null;
         tail = null;
-        base = read.replay(!changed.isEmpty());
+        base = read.replay(!changed.isEmpty(), index -> running = index == 0 ? null : new Running(index, group.now()));
         var unused = base.whenComplete((chunks, failure) -> wake.run());
     }
 }

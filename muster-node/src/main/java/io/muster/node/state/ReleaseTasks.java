@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -130,9 +131,10 @@ public record ReleaseTasks(
      * @param entries the entries to apply; those after the seal only tell which writes are voided
      * @param changed whether the code of the writes may have changed. It then expects the migrated state. Otherwise
      *     the replay must give what a replica would have answered
+     * @param running receives the index of each entry before it runs, and 0 after the last
      */
     public CompletableFuture<List<Payload>> baseOfReplay(
-            long seal, @Nullable SnapshotMark from, List<Entry> entries, boolean changed) {
+            long seal, @Nullable SnapshotMark from, List<Entry> entries, boolean changed, LongConsumer running) {
         return submit(exclusively(progress -> {
             ReleaseLedger ledger = requirePending(seal);
             if (!state.tracker().takeHandler()) {
@@ -158,9 +160,11 @@ public record ReleaseTasks(
             for (Entry entry : entries) {
                 progress.recordProgress();
                 if (entry.index() < seal) {
+                    running.accept(entry.index());
                     replay.apply(entry);
                 }
             }
+            running.accept(0);
             Trial loaded = replay.releases().trial();
             String problem = loaded == null
                     ? null

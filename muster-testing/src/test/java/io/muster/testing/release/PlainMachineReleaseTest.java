@@ -123,9 +123,9 @@ class PlainMachineReleaseTest {
         assertEquals(1, add(0));
         assertEquals(List.of(1L, 1L), List.of(read(1), read(2)));
 
-        start(2, new Sum(10, Duration.ofMillis(600)));
+        start(2, new Sum(10, Duration.ofMillis(1100)));
         await(2, () -> nodes[2].status().ready());
-        start(1, new Sum(10, Duration.ofMillis(600)));
+        start(1, new Sum(10, Duration.ofMillis(1100)));
         await(1, () -> String.valueOf(nodes[1].status().reason()).contains("muster release switch"));
         assertEquals(2, add(1));
         assertEquals(2, read(1));
