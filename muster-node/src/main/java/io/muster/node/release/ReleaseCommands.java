@@ -97,7 +97,7 @@ public final class ReleaseCommands {
             throw refused(String.valueOf(e.getMessage()));
         }
         if (!dryRun) {
-            List<Payload> base = result("the writes were not replayed", tail.replay(true));
+            List<Payload> base = result("the writes were not replayed", tail.replay(true, index -> {}));
             agent.donor().offer(pending.seal(), base);
             await(
                     "the switch had not ended",
