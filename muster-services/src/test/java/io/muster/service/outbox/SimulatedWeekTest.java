@@ -14,6 +14,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.testing.SimNodes;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -145,8 +146,11 @@ class SimulatedWeekTest extends OutboxFixture {
         assertEquals(List.of(1), runs.values().stream().distinct().toList(), "no job has run twice");
         assertTrue(mostByDay[6] < 1.05 * mostByDay[1], "flat from the second day: " + Arrays.toString(mostByDay));
         retryTheOldestFailure();
-        sim.jump(DAY.plusHours(1));
-        pass(10);
+        // Failures stay for two weeks, and their loss is listed for another.
+        for (int days : new int[] {15, 8}) {
+            sim.jump(DAY.multipliedBy(days));
+            pass(10);
+        }
         assertEquals(0, metric("muster_shard_bytes" + SHARD + "}"));
         return mostByDay[6];
     }
@@ -168,8 +172,10 @@ class SimulatedWeekTest extends OutboxFixture {
     }
 
     private void retryTheOldestFailure() throws Exception {
+        Instant dayAgo = services().node().host().clock().instant().minus(DAY);
         WorkflowInfo oldest =
                 services().workflows().list(WorkflowQuery.ALL.withState(WorkflowState.FAILED)).executions().stream()
+                        .filter(failed -> failed.updated().isAfter(dayAgo))
                         .min(Comparator.comparing(WorkflowInfo::updated))
                         .orElseThrow();
         int order = failures.higherEntry(cluster.sim().now().minus(DAY)).getValue();
