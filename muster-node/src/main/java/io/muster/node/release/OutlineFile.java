@@ -1,10 +1,11 @@
 package io.muster.node.release;
 
+import io.muster.Outcome;
+import io.muster.StorageException;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
-import io.muster.log.LogFailedException;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.NodeStorage;
 import io.muster.record.RecordFormat;
@@ -80,7 +81,14 @@ public final class OutlineFile {
             stored = content;
         } catch (UncheckedIOException e) {
             // A later attempt may succeed, and without the outlines a changed type could be misread.
-            throw new LogFailedException(NAME, 0, "cannot read the record of earlier builds", e);
+            StorageException failure = new StorageException(
+                    StorageException.Reason.FAILED,
+                    Outcome.DEFINITE,
+                    "cannot read the record of earlier builds (" + e.getMessage()
+                            + "): check the disk, and start this node again",
+                    null);
+            failure.initCause(e);
+            throw failure;
         }
     }
 

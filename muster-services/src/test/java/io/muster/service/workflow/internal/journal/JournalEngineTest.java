@@ -358,7 +358,9 @@ class JournalEngineTest extends WorkflowEngineContract {
             }
         });
         assertTrue(reach(endless, WorkflowState.PARKED).failure().contains("continueAsNew"));
-        assertEquals(List.of(), first.history());
+        assertEquals(
+                "MUSTER-0987",
+                assertThrows(ServiceException.class, first::history).code());
         assertEquals(Optional.of("x"), first.poll());
         assertThrows(OverloadedException.class, () -> start("refused", steps("a")));
         assertEquals(
