@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Keeps a stopping voter running while the nodes that stay need it for a quorum, for at most {@code
@@ -96,16 +95,17 @@ final class QuorumHold {
                 .filter(member -> member.getKey() != self)
                 .map(member -> member.getValue().id())
                 .toList();
-        Set<Long> stopping =
-                peers.askNow(others, host).stream().map(NodeKey::of).collect(Collectors.toSet());
-        return parts.groups().values().stream().anyMatch(group -> isNeeded(group, stopping));
+        StoppingPeers.Answers answers = peers.askNow(others, host);
+        return parts.groups().values().stream().anyMatch(group -> isNeeded(group, answers));
     }
 
-    private boolean isNeeded(LocalGroup group, Set<Long> stopping) {
+    private boolean isNeeded(LocalGroup group, StoppingPeers.Answers answers) {
+        Set<Long> stopping = answers.stopping();
         PublishedStatus seen = group.driver().snapshot();
         var voters = seen.status().membership().electorate().voters();
         List<Long> reached = otherReachedVoters(seen);
         long staying = reached.stream()
+                .filter(key -> !answers.silent().contains(key))
                 .filter(key -> !stopping.contains(key) || key > self)
                 .count();
         return voters.contains(self)

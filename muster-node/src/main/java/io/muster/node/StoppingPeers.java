@@ -1,14 +1,17 @@
 package io.muster.node;
 
 import io.muster.Host;
+import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.SystemThreads;
+import io.muster.wire.NodeKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -46,21 +49,32 @@ final class StoppingPeers {
         requests.serve(TOPIC, body -> CompletableFuture.completedFuture(new byte[stopping.getAsBoolean() ? 1 : 0]));
     }
 
-    /** Asks peers whether they are stopping, and returns those that say so within a second. */
-    List<String> askNow(List<String> peers, Host host) throws InterruptedException {
+    /**
+     * The keys of the peers that say that they are stopping, and of those that did not answer. The latter may have
+     * stopped a moment ago, before this node has noticed it.
+     */
+    record Answers(Set<Long> stopping, Set<Long> silent) {}
+
+    /** Asks peers whether they are stopping, and waits a second for their answers. */
+    Answers askNow(List<String> peers, Host host) throws InterruptedException {
         Map<String, CompletableFuture<byte[]>> asked = new TreeMap<>();
         peers.forEach(peer -> asked.put(peer, ask(peer)));
-        List<String> stopping = new ArrayList<>();
+        Answers found = new Answers(new HashSet<>(), new HashSet<>());
         for (Map.Entry<String, CompletableFuture<byte[]>> answer : asked.entrySet()) {
             try {
                 if (host.await(answer.getValue(), ANSWER.multipliedBy(2)).length > 0) {
-                    stopping.add(answer.getKey());
+                    found.stopping.add(NodeKey.of(answer.getKey()));
                 }
             } catch (ExecutionException | TimeoutException e) {
-                // The failure detector tells whether a silent peer is down.
+                // An older release refuses the question, and so shows that it runs.
+                if (!(e.getCause() instanceof RequestException refused)
+                        || refused.reason() == RequestException.Reason.UNREACHABLE
+                        || refused.reason() == RequestException.Reason.NO_RESPONSE) {
+                    found.silent.add(NodeKey.of(answer.getKey()));
+                }
             }
         }
-        return stopping;
+        return found;
     }
 
     private CompletableFuture<byte[]> ask(String peer) {

@@ -84,7 +84,7 @@ public final class OutlineFile {
             StorageException failure = new StorageException(
                     StorageException.Reason.FAILED,
                     Outcome.DEFINITE,
-                    "cannot read the record of earlier builds (" + e.getMessage()
+                    NAME + " at offset 0: cannot read the record of earlier builds (" + e.getMessage()
                             + "): check the disk, and start this node again",
                     null);
             failure.initCause(e);

@@ -209,10 +209,6 @@ class ScalingTest {
                     Duration.ofSeconds(20),
                     () -> cluster.running().size() == 2);
 
-            // A node that reaches no other voter yet is no part of a quorum, and would stop at once.
-            sim.runUntil("contact", Duration.ofSeconds(5), () -> sim.node(down.getFirst()).status().members().stream()
-                    .anyMatch(member -> member.id().equals("n2") && member.state() != Member.State.UNREACHABLE));
-
             // The wait is bounded, and a cluster that stops as a whole does not wait.
             signal(cluster, down);
             sim.runFor(Duration.ofSeconds(110));
