@@ -12,9 +12,9 @@ public final class DueWork {
     private final String subject;
     private volatile long since;
     private boolean closed;
-    private volatile Reason reason = new Reason("", "");
+    private volatile Reason reason = new Reason("", "", false);
 
-    private record Reason(String cause, String example) {}
+    private record Reason(String cause, String example, boolean refused) {}
 
     DueWork(Set<DueWork> due, Host host, WorkKind kind, String subject) {
         this.due = due;
@@ -31,8 +31,17 @@ public final class DueWork {
     }
 
     /** Records that the work is due, and why an attempt has not moved it. */
-    public synchronized void heldUp(String cause, String example) {
-        reason = new Reason(cause, example);
+    public void heldUp(String cause, String example) {
+        hold(new Reason(cause, example, false));
+    }
+
+    /** Like {@link #heldUp}, if a database or another group has refused the work. */
+    public void refused(String cause, String example) {
+        hold(new Reason(cause, example, true));
+    }
+
+    private synchronized void hold(Reason why) {
+        reason = why;
         if (!closed && !due.contains(this)) {
             since = host.nanoTime();
             due.add(this);
@@ -57,6 +66,7 @@ public final class DueWork {
 
     Stall stall() {
         Reason known = reason;
-        return new Stall(kind, subject, known.cause, known.example, Duration.ofNanos(host.nanoTime() - since));
+        return new Stall(
+                kind, subject, known.cause, known.example, Duration.ofNanos(host.nanoTime() - since), known.refused);
     }
 }

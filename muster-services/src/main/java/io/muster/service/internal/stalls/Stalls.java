@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * turns that into a problem, a metric and a log line. This class is thread-safe.
  */
 public final class Stalls implements ProblemSource {
-    /** An election or a backup holds a relay up for less than this. */
-    private static final Duration RELAY_LIMIT = Duration.ofSeconds(15);
+    /** An election or a backup holds work up for less than this. */
+    private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(15);
 
     private static final Duration LOG_EVERY = Duration.ofMinutes(5);
     private static final int REASON_MAX = 300;
@@ -116,7 +116,7 @@ public final class Stalls implements ProblemSource {
      */
     public void failed(WorkKind kind, String relay, String reason) {
         relays.computeIfAbsent(relay, name -> track(started().node.host(), kind, name))
-                .heldUp(RELAY_CAUSE, Names.shown(reason, REASON_MAX));
+                .refused(RELAY_CAUSE, Names.shown(reason, REASON_MAX));
     }
 
     /** Records that a relay has made progress, has no work, or no longer runs on this node. */
@@ -130,7 +130,7 @@ public final class Stalls implements ProblemSource {
 
     /** The rule. */
     private List<Stall> stuck() {
-        return all().filter(stall -> stall.age().compareTo(stall.kind().isRelay() ? RELAY_LIMIT : started().limit) >= 0)
+        return all().filter(stall -> stall.age().compareTo(stall.refused() ? REFUSAL_LIMIT : started().limit) >= 0)
                 .sorted(OLDEST_FIRST)
                 .toList();
     }

@@ -20,7 +20,7 @@ public enum WorkKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns whether Muster only moves messages here, so that no code of the application can explain a delay. */
+    /** Returns whether Muster only moves messages here. */
     boolean isRelay() {
         return this == OUTBOX || this == RELAY;
     }

@@ -191,7 +191,7 @@ final class ActivityRun {
             SqlSteps.Result result = once(arguments);
             while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
                 String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
-                progress.heldUp("activity '" + type.name() + "' waits for the database: " + Causes.of(reason), reason);
+                progress.refused("activity '" + type.name() + "' waits for the database: " + Causes.of(reason), reason);
                 // One quick repetition, as after a deadlock, is not worth an entry.
                 if (!noted && stalls > 0) {
                     noted = writer.write(
