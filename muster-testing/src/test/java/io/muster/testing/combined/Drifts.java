@@ -2,6 +2,8 @@ package io.muster.testing.combined;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Changes the states of replicas outside a write, and is the oracle of the rule that a disputed state is never copied.
@@ -13,12 +15,16 @@ final class Drifts {
     /** The time that a node gets to act on a difference that it has reported. */
     private static final long REACTION = 500;
 
+    private static final Pattern FIRST_DIFFERENCE = Pattern.compile("first different result is at index (\\d+)");
+
     private static final class Drift {
         private final String node;
+        private final long afterIndex;
         private Ledger noticedBy;
         private long noticedAt;
 
-        Drift(String node) {
+        Drift(String node, long afterIndex) {
+            this.afterIndex = afterIndex;
             this.node = node;
         }
     }
@@ -33,8 +39,8 @@ final class Drifts {
         this.timeline = timeline;
     }
 
-    void inject(Ledger replica) {
-        confined.put(++count, new Drift(replica.node()));
+    void inject(Ledger replica, long applied) {
+        confined.put(++count, new Drift(replica.node(), applied));
         replica.drift(count);
         timeline.note("plan", replica.node() + " gets drift " + count);
     }
@@ -49,9 +55,13 @@ final class Drifts {
         confined.clear();
     }
 
-    /** Records that the status of a replica reports a difference. */
-    void onReported(Ledger replica) {
+    /** Records that the status of a replica reports a difference. One from before its drift is that of a peer. */
+    void onReported(Ledger replica, String status) {
         Drift drift = ownDrift(replica);
+        Matcher first = FIRST_DIFFERENCE.matcher(status);
+        if (drift != null && first.find() && Long.parseLong(first.group(1)) <= drift.afterIndex) {
+            return;
+        }
         if (drift != null && (drift.noticedBy == null || !drift.noticedBy.isRunning())) {
             drift.noticedBy = replica;
             drift.noticedAt = timeline.now();

@@ -1,5 +1,6 @@
 package io.muster.testing.combined;
 
+import io.muster.Member;
 import io.muster.testing.combined.Moments.Moment;
 import io.muster.testing.combined.WriteFaults.Effect;
 import java.time.Duration;
@@ -319,7 +320,8 @@ final class FaultPlan {
     /** Gives each of some replicas a state of its own. */
     void drift(List<String> replicas) {
         drifted = true;
-        replicas.forEach(id -> run.drifts.inject(cluster.ledger(id)));
+        replicas.forEach(
+                id -> run.drifts.inject(cluster.ledger(id), cluster.status(id).appliedIndex()));
         run.coverage.observe(Mechanism.DRIFT);
     }
 
@@ -417,7 +419,8 @@ final class FaultPlan {
                 if (runs.getAsBoolean()
                         && !cluster.wasPaused(node, limit)
                         && cluster.isReady(node)
-                        && cluster.status(node).members().size() > 1) {
+                        && cluster.status(node).members().stream()
+                                .anyMatch(other -> !other.id().equals(node) && other.role() != Member.Role.LEARNER)) {
                     run.timeline.fail("a member without a quorum is ready", node);
                 }
             });

@@ -101,7 +101,7 @@ final class Monitor {
         if (status.reason() != null || status.warning() != null) {
             advice.put(id, readiness + " | " + status.warning());
             if (advice.get(id).contains(DIFFERENCE)) {
-                run.drifts.onReported(cluster.ledger(id));
+                run.drifts.onReported(cluster.ledger(id), advice.get(id));
                 run.coverage.observe(Mechanism.DRIFT);
             }
         }
