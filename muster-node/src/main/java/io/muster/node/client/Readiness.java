@@ -206,14 +206,23 @@ public final class Readiness {
         return reached || config.readiness() == MusterConfig.Readiness.MEMBER ? null : noQuorum(electorate);
     }
 
-    /** Checks that a node without a state reaches a replica that would serve its calls. */
+    /**
+     * Checks that a node without a state reaches a replica that would serve its calls. A write needs one that can
+     * lead, and a leader that has stopped does not hand over.
+     */
     private @Nullable Reason ofReplicas(PublishedStatus seen, GroupStateMachine state, long now) {
         List<Membership.Member> reached = seen.members().members().stream()
                 .filter(each -> each.key() != context.self() && context.alive(each.key()))
+                .filter(each -> seen.members().electorate().contains(each.key()))
                 .filter(each -> !context.peerAdmission().peerRegistry().witness(each.key(), MemberInfo.of(each)))
                 .toList();
+        long leader =
+                seen.remote() == null ? seen.status().leader() : seen.remote().leader();
+        boolean leaderStopped = state.peers().isOut(leader, now)
+                && state.peers().of(leader, now).kind() == ReplicaStanding.Kind.STOPPED;
         if (config.readiness() == MusterConfig.Readiness.MEMBER
-                || !reached.stream().allMatch(each -> state.peers().isOut(each.key(), now))) {
+                || !(leaderStopped
+                        || reached.stream().allMatch(each -> state.peers().isOut(each.key(), now)))) {
             return null;
         }
         return new Reason(

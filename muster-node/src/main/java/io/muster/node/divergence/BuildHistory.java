@@ -89,8 +89,9 @@ public final class BuildHistory {
         stop = applied < appliedBefore ? null : new Run(build, applied, hashes);
     }
 
+    /** With an active release, all replicas have begun with one state and apply it with one build. */
     boolean isUnsettled() {
-        return unsettled;
+        return unsettled && !released;
     }
 
     void unsettled(boolean now) {

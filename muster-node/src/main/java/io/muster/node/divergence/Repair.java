@@ -21,7 +21,7 @@ public final class Repair {
     }
 
     /** Returns whether an operator has chosen the donor. */
-    boolean isChosen() {
+    public boolean isChosen() {
         return chosen;
     }
 

@@ -162,7 +162,12 @@ final class ReleaseHealth {
             return STANDBY + "this node runs another release, and has not finished its trial with the group's state";
         }
         long desired = group.desired(view);
-        return desired == view.ledger().active() && view.ledger().pending() == null
+        // A release that has failed its trial does not come, and the rollout that replaces it must go on.
+        boolean failed = view.ledger().announcements().values().stream()
+                .anyMatch(each -> each.release() == desired
+                        && desired != group.own()
+                        && !each.problem().isEmpty());
+        return (failed || desired == view.ledger().active()) && view.ledger().pending() == null
                 ? null
                 : STANDBY + "the group is switching to release " + ReleaseLedger.name(desired) + lastAbort(view);
     }

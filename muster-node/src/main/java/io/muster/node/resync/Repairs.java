@@ -78,7 +78,7 @@ public final class Repairs {
             SnapshotMark mark = group.newestSnapshot();
             if (mark == null || mark.last().index() < least) {
                 resync.step(donors(), least, repeater::wake);
-                repair.stalled(!standby && resync.idle().compareTo(STALLED) > 0);
+                repair.stalled((!standby || repair.isChosen()) && resync.idle().compareTo(STALLED) > 0);
             } else if (standby) {
                 group.onApplier(() -> detector.onReplaced(mark.last().index()));
             } else if (mark.last().index() > restoring) {
