@@ -39,23 +39,12 @@ class DeadMemberCleanupTest {
     }
 
     private static Status leading(long term, Membership members) {
+        return status(Role.LEADER, term, NodeKey.of("n1"), members);
+    }
+
+    private static Status status(Role role, long term, long leader, Membership members) {
         return new Status(
-                Role.LEADER,
-                term,
-                NodeKey.of("n1"),
-                9,
-                9,
-                9,
-                9,
-                9,
-                0,
-                members,
-                1,
-                members,
-                0,
-                0,
-                Status.Backlog.NONE,
-                List.of());
+                role, term, leader, 9, 9, 9, 9, 9, 0, members, 1, members, 0, 0, Status.Backlog.NONE, List.of());
     }
 
     private List<Membership.Change> after(long nanos, long term, Membership members) {
@@ -86,6 +75,14 @@ class DeadMemberCleanupTest {
         away.add("n3");
         assertEquals(List.of(), after(MINUTE / 2, 1, voters(5)));
         assertEquals(List.of(), after(MINUTE - 1, 1, voters(5)));
+    }
+
+    @Test
+    void theTimeInWhichThisNodeWasCutOffDoesNotCount() {
+        away.add("n3");
+        dead.observe(status(Role.FOLLOWER, 1, 0, voters(5)), now);
+        assertEquals(List.of(), after(10 * MINUTE, 3, voters(5)));
+        assertEquals(removalOf("n3"), after(MINUTE, 3, voters(5)));
     }
 
     @Test
