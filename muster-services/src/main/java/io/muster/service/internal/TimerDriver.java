@@ -1,8 +1,5 @@
 package io.muster.service.internal;
 
-import io.muster.service.internal.stalls.DueWork;
-import io.muster.service.internal.stalls.Stalls;
-import io.muster.service.internal.stalls.WorkKind;
 import io.muster.spi.ScreeningSubscriber;
 import io.muster.spi.Telemetry;
 import java.time.Duration;
@@ -24,16 +21,27 @@ public final class TimerDriver {
     private final Driver driver;
     private final Runnable unsubscribe;
     private final LongAdder ticks;
-    private final DueWork progress;
+    private final Progress progress;
     private final AtomicLong pending = new AtomicLong();
     private final AtomicLong overdueMillis = new AtomicLong();
     private long timersAtLastTick = -1;
     private @Nullable Instant dueAtLastTick;
 
-    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick, Stalls stalls) {
+    /** Learns whether due timers fire. */
+    public interface Progress {
+        /** Records that timers are due, unless they already are. */
+        void begin(String cause, String example);
+
+        /** Records that they have fired, or are no longer due on this node. */
+        void end();
+
+        /** Records that the driver has stopped. */
+        void close();
+    }
+
+    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick, Progress progress) {
         this.group = group;
-        this.progress = stalls.track(
-                group.host(), WorkKind.TIMER, "timers of " + group.group().name());
+        this.progress = progress;
         this.tick = tick;
         Telemetry telemetry = group.node().telemetry();
         String label = "{group=\"" + group.group().name() + "\"}";
@@ -66,8 +74,8 @@ public final class TimerDriver {
     }
 
     /** Starts the driver of a group, given the command whose apply takes the due timers. */
-    public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick, Stalls stalls) {
-        TimerDriver started = new TimerDriver(group, () -> group.call(tick), stalls);
+    public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick, Progress progress) {
+        TimerDriver started = new TimerDriver(group, () -> group.call(tick), progress);
         if (!group.onClient()) {
             started.driver.start(started::step);
         }

@@ -94,7 +94,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 new DataSpace(group, state.table(), maxBytes),
                 reads,
                 group.startUpgrade(new DataCommand.Upgrade()),
-                TimerDriver.start(group, new DataCommand.Tick(), stalls),
+                TimerDriver.start(group, new DataCommand.Tick(), stalls.timersOf(group)),
                 waiters,
                 node.host().system().withCallbacks(() -> group.subscribe(onNotice, onReset)),
                 new CollectionGauges(node.telemetry(), state.table()),

@@ -1,11 +1,12 @@
 package io.muster.service.internal.stalls;
 
 import io.muster.Host;
+import io.muster.service.internal.TimerDriver;
 import java.time.Duration;
 import java.util.Set;
 
 /** The progress of one piece of work on this node. It counts as a {@link Stall} while it is due. Thread-safe. */
-public final class DueWork {
+public final class DueWork implements TimerDriver.Progress {
     private final Set<DueWork> due;
     private final Host host;
     private final WorkKind kind;
@@ -24,6 +25,7 @@ public final class DueWork {
     }
 
     /** Records that the work is due, unless it already is. The cause holds if it does not move. */
+    @Override
     public void begin(String cause, String example) {
         if (!due.contains(this)) {
             heldUp(cause, example);
@@ -54,12 +56,14 @@ public final class DueWork {
     }
 
     /** Records that the work has left this node, although a thread may still report on it. */
+    @Override
     public synchronized void close() {
         closed = true;
         end();
     }
 
     /** Records that the work is done, or is no longer due. */
+    @Override
     public void end() {
         due.remove(this);
     }

@@ -5,6 +5,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.budgets.BudgetForecast;
 import io.muster.service.internal.builds.WaitingWork;
@@ -101,6 +102,11 @@ public final class Stalls implements ProblemSource {
     /** Returns the record of work that runs on this node, and is not due yet. */
     public DueWork track(Host host, WorkKind kind, String subject) {
         return new DueWork(due, host, kind, subject);
+    }
+
+    /** Returns the record of the timers of a group. */
+    public DueWork timersOf(ServiceGroup<?, ?> group) {
+        return track(group.host(), WorkKind.TIMER, "timers of " + group.group().name());
     }
 
     /** Asks a source of stored work every second, until the returned action runs. */

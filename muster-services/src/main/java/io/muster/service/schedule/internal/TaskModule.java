@@ -59,7 +59,7 @@ public final class TaskModule implements ServiceModule {
                 new ScheduleService(group, state, locks, contexts),
                 new TaskInventory(group, state),
                 stopUpgrade,
-                TimerDriver.start(group, new TaskCommand.Tick(), stalls));
+                TimerDriver.start(group, new TaskCommand.Tick(), stalls.timersOf(group)));
         var unused = stalls.watch(running().schedules()::stalls);
     }
 

@@ -281,7 +281,10 @@ final class Shards {
     }
 
     TimerDriver startTimers(ShardId id, Stalls stalls) {
-        return TimerDriver.start(replica(id).group(), new ShardCommand.Tick(), stalls);
+        return TimerDriver.start(
+                replica(id).group(),
+                new ShardCommand.Tick(),
+                stalls.timersOf(replica(id).group()));
     }
 
     /** Wakes waiting callers for as long as the node runs, and passes all other notices on. */

@@ -70,7 +70,7 @@ public final class TopicModule implements ServiceModule, Topics {
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
                 group.startUpgrade(new TopicCommand.Upgrade()),
-                TimerDriver.start(group, new TopicCommand.Tick(), stalls)::stop,
+                TimerDriver.start(group, new TopicCommand.Tick(), stalls.timersOf(group))::stop,
                 group.subscribe(consumers::onNotice, consumers::wakeAll),
                 consumers::stop,
                 hub::stop));
