@@ -70,12 +70,13 @@ public final class KeysBenchmark {
     /**
      * Runs the measurements.
      *
-     * @param arguments a directory for the data, the keys of writes (4,320,000), and those of entity calls (as many)
+     * @param arguments a directory for the data, the keys of writes (4,320,000), and those of entity calls to
+     *     one shard (a twelfth of that)
      */
     public static void main(String[] arguments) throws Exception {
         LOG.setLevel(Level.SEVERE);
         int writes = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 50 * 86_400;
-        int calls = arguments.length > 2 ? Integer.parseInt(arguments[2]) : writes;
+        int calls = arguments.length > 2 ? Integer.parseInt(arguments[2]) : writes / 12;
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of(arguments[0])), "keys-");
         try {
             if (writes > 0) {
@@ -174,6 +175,7 @@ public final class KeysBenchmark {
                         .host("127.0.0.1")
                         .port(0)
                         .dataDirectory(directory)
+                        .property("muster.shards", "1")
                         .handler("default", new Payments()),
                 Service.ENTITIES);
         services.entities()
