@@ -71,7 +71,7 @@ final class Builds {
         @Override
         public void load(SnapshotIn in) {
             super.load(in);
-            long end = System.nanoTime() + Duration.ofMillis(1_600).toNanos();
+            long end = System.nanoTime() + Duration.ofMillis(3_100).toNanos();
             while (end - System.nanoTime() > 0) {
                 LockSupport.parkNanos(end - System.nanoTime());
             }
