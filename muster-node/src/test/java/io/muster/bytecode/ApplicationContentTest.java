@@ -124,6 +124,12 @@ class ApplicationContentTest {
     }
 
     @Test
+    void coversAPropertiesFileInALibrary() throws Exception {
+        long before = hash(build.classes(), library("shop/rates.properties", "vat=19"));
+        assertNotEquals(before, hash(build.classes(), library("shop/rates.properties", "vat=21")));
+    }
+
+    @Test
     void countsOnlyClassesAndNamedResourcesBesideData() throws Exception {
         long before = hash(build.with("data/node.id", "a").classes());
         build.with("data/node.id", "b")
