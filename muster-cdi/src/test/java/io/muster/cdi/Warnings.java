@@ -12,7 +12,18 @@ public final class Warnings extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("io.muster");
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
+    private final Level before = logger.getLevel();
+
     public Warnings() {
+        this(Level.WARNING);
+    }
+
+    /** Collects the messages from a level on. */
+    public Warnings(Level lowest) {
+        setLevel(lowest);
+        if (!logger.isLoggable(lowest)) {
+            logger.setLevel(lowest);
+        }
         logger.addHandler(this);
     }
 
@@ -23,7 +34,7 @@ public final class Warnings extends Handler implements AutoCloseable {
 
     @Override
     public void publish(LogRecord record) {
-        if (record.getLevel().intValue() >= Level.WARNING.intValue()) {
+        if (record.getLevel().intValue() >= getLevel().intValue()) {
             lines.add(String.valueOf(record.getMessage()));
         }
     }
@@ -34,5 +45,6 @@ public final class Warnings extends Handler implements AutoCloseable {
     @Override
     public void close() {
         logger.removeHandler(this);
+        logger.setLevel(before);
     }
 }

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.cdi.Warnings;
 import io.muster.cdi.release.Editions.Annotated;
 import io.muster.cdi.release.Editions.Extended;
 import io.muster.cdi.release.Editions.Original;
 import java.nio.file.Path;
+import java.util.logging.Level;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -72,17 +74,17 @@ class RenamedCallsTest {
     @Test
     void aLargeMapIsCopiedWhileWritesContinue() {
         cluster.deploy(3, Extended.class);
-        cluster.start(2, Extended.class);
         Original old = cluster.on(1, Original.class);
-        int[] duringCopy = {0};
         int[] items = {ITEMS};
-        cluster.await(2, () -> {
-            boolean copies = String.valueOf(cluster.release(1).progress()).endsWith("while writes continue");
-            assertEquals(++items[0], old.stock(1, 1));
-            duringCopy[0] += copies ? 1 : 0;
-            return cluster.status(2).ready();
-        });
-        assertTrue(duringCopy[0] > 0);
+        // The status shows the copy only while it lasts, which may be between two calls.
+        try (Warnings log = new Warnings(Level.INFO)) {
+            cluster.start(2, Extended.class);
+            cluster.await(2, () -> {
+                assertEquals(++items[0], old.stock(1, 1));
+                return cluster.status(2).ready();
+            });
+            cluster.await(2, () -> !log.with("while writes continue").isEmpty());
+        }
         cluster.deploy(1, Extended.class);
         for (int node = 1; node <= 3; node++) {
             assertEquals(items[0], cluster.on(node, Extended.class).count());
