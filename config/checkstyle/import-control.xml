@@ -17,7 +17,8 @@
   <!-- Every layer reads its configuration through typed keys. -->
   <allow pkg="io.muster.config"/>
   <allow class="io.muster.spi.ConfigKey"/>
-  <!-- JSON text and back-off have one implementation each, which uses only the JDK. -->
+  <!-- JSON text, back-off and the differences between platforms have one implementation each, which uses only the JDK. -->
+  <allow pkg="io.muster.platform"/>
   <allow pkg="io.muster.json"/>
   <allow class="io.muster.duty.ExponentialBackoff"/>
   <!-- The API may use only its service interfaces. -->
@@ -75,6 +76,9 @@
   <subpackage name="json">
     <disallow pkg="io.muster"/>
   </subpackage>
+  <subpackage name="platform">
+    <disallow pkg="io.muster"/>
+  </subpackage>
   <subpackage name="duty">
     <disallow pkg="io.muster"/>
   </subpackage>
@@ -96,7 +100,7 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="codec">
-    <allow pkg="io.muster.(duty|raft|spi)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(duty|raft|spi|bytecode)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <!-- Applying an entry is a function of the log, shared by the node and the simulator. -->
@@ -333,6 +337,7 @@
     <subpackage name="metrics">
       <allow pkg="org.eclipse.microprofile.metrics"/>
       <allow pkg="io.opentelemetry"/>
+      <allow pkg="io.micrometer"/>
     </subpackage>
     <subpackage name="rest">
       <allow pkg="jakarta.ws.rs"/>

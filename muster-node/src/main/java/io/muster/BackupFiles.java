@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.platform.FileRetries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
@@ -59,16 +60,16 @@ final class BackupFiles {
                 channel.force(true);
             }
             Path file = directory.resolve("muster-" + TIME.format(time) + ".backup");
-            Files.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
+            FileRetries.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
             // Only POSIX systems can fsync a directory.
-            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            if (FileRetries.isPosix(directory)) {
                 try (FileChannel names = FileChannel.open(directory)) {
                     names.force(true);
                 }
             }
             return file;
         } finally {
-            Files.deleteIfExists(temp);
+            FileRetries.delete(temp);
         }
     }
 
@@ -88,7 +89,7 @@ final class BackupFiles {
                 if (surplus
                         || (PARTIAL.matcher(name).matches()
                                 && Files.getLastModifiedTime(file).toInstant().isBefore(abandoned))) {
-                    Files.deleteIfExists(file);
+                    FileRetries.delete(file);
                 }
             }
         } catch (IOException e) {

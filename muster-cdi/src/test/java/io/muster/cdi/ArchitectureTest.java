@@ -60,7 +60,10 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(describe(
                     "are ours, but neither API nor port",
-                    type -> within(type, "io.muster") && !isApi(type) && !isPortOfStorage(type)));
+                    type -> within(type, "io.muster")
+                            && !isApi(type)
+                            && !isPortOfStorage(type)
+                            && !within(type, "io.muster.platform")));
 
     /** The released classes that are exempt are explained in {@code import-control.xml}. */
     @ArchTest

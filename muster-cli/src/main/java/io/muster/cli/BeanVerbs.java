@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import io.muster.json.Json;
+import io.muster.platform.FileRetries;
 import io.muster.service.management.BeanOperations;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -118,9 +119,9 @@ final class BeanVerbs implements Runnable {
             try (OutputStream out = Files.newOutputStream(partial)) {
                 beans.export(bean, out, cli.output.share("exporting " + bean));
             }
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            FileRetries.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(partial);
+            FileRetries.delete(partial);
         }
         long bytes = Files.size(file);
         cli.output.result(Map.of("file", file.toString(), "bytes", bytes), "wrote " + file + ": " + bytes + " bytes");

@@ -14,6 +14,7 @@ import io.muster.service.management.ManagementEvent;
 import io.muster.service.management.ManagementException;
 import io.muster.service.management.NodeInfo;
 import io.muster.service.management.internal.WorkTrend;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -344,7 +345,10 @@ class ClusterVerbs extends OfflineVerbs {
         }
         String text = command.replace("{node}", node);
         try {
-            Process process = new ProcessBuilder("sh", "-c", "exec >&2\n" + text)
+            List<String> shell = File.separatorChar == '\\'
+                    ? List.of("cmd.exe", "/c", "(" + text + ") 1>&2")
+                    : List.of("sh", "-c", "exec >&2\n" + text);
+            Process process = new ProcessBuilder(shell)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();

@@ -1,5 +1,6 @@
 package io.muster.cli;
 
+import io.muster.platform.TextFiles;
 import io.muster.service.management.ManagementClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -110,7 +111,9 @@ class CommonOptions {
         try {
             return token != null
                     ? token
-                    : tokenFile != null ? Files.readString(tokenFile) : environment.getOrDefault("MUSTER_TOKEN", "");
+                    : tokenFile != null
+                            ? TextFiles.decode(Files.readAllBytes(tokenFile))
+                            : environment.getOrDefault("MUSTER_TOKEN", "");
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read the token: " + describe(e), e);
         }

@@ -5,7 +5,10 @@ import io.muster.MusterConfig;
 import io.muster.Outcome;
 import io.muster.json.Json;
 import io.muster.service.management.ManagementException;
+import java.io.Console;
+import java.io.File;
 import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -52,10 +55,13 @@ public final class MusterCli extends ClusterVerbs {
     public static void main(String[] args) {
         // msgpack-core would otherwise use sun.misc.Unsafe, about which new JDKs print a warning.
         System.setProperty("msgpack.universal-buffer", "true");
+        // A Windows console shows only its own code page. Files and pipes get UTF-8.
+        Console console = File.separatorChar == '\\' ? System.console() : null;
+        Charset charset = console == null ? StandardCharsets.UTF_8 : console.charset();
         System.exit(run(
                 System.getenv(),
-                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.out, true, charset),
+                new PrintWriter(System.err, true, charset),
                 args));
     }
 

@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import io.muster.json.Json;
+import io.muster.platform.TextFiles;
 import io.muster.service.management.WorkflowOperations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,7 +67,9 @@ class WorkflowMessageVerbs {
     /** Returns the JSON that an argument has, or that the file of {@code @FILE} has. */
     static String json(String argument) {
         try {
-            String text = argument.startsWith("@") ? Files.readString(Path.of(argument.substring(1))) : argument;
+            String text = argument.startsWith("@")
+                    ? TextFiles.decode(Files.readAllBytes(Path.of(argument.substring(1))))
+                    : argument;
             Json.parseExactly(text);
             return text;
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.muster.mvstore;
 
+import io.muster.platform.FileRetries;
 import io.muster.spi.BlobStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,14 +61,14 @@ final class MvBlobs implements BlobStore {
         try {
             Path file = Files.createTempFile(directory, "blobs-", ".mv");
             if (Files.exists(directory.resolve(KEPT))) {
-                Files.move(directory.resolve(KEPT), file, StandardCopyOption.REPLACE_EXISTING);
+                FileRetries.move(directory.resolve(KEPT), file, StandardCopyOption.REPLACE_EXISTING);
                 // Values are claimed without being read, and a damaged one would halt its replica later.
                 FileChecksum.removeOrClear(file);
             }
             try (DirectoryStream<Path> stale = Files.newDirectoryStream(directory, "blobs-*.mv")) {
                 for (Path old : stale) {
                     if (!old.getFileName().equals(file.getFileName())) {
-                        Files.deleteIfExists(old);
+                        FileRetries.delete(old);
                     }
                 }
             }
@@ -75,7 +76,7 @@ final class MvBlobs implements BlobStore {
                 return new MvBlobs(file);
             } catch (RuntimeException damaged) {
                 LOG.log(System.Logger.Level.DEBUG, "the store of closed workflows is built again", damaged);
-                Files.delete(file);
+                FileRetries.delete(file);
                 return new MvBlobs(file);
             }
         } catch (IOException e) {
@@ -181,7 +182,7 @@ final class MvBlobs implements BlobStore {
             store.commit();
             store.close();
             FileChecksum.append(file);
-            Files.move(file, file.resolveSibling(KEPT), StandardCopyOption.ATOMIC_MOVE);
+            FileRetries.move(file, file.resolveSibling(KEPT), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | RuntimeException e) {
             LOG.log(System.Logger.Level.DEBUG, "the next start builds the store of closed workflows again", e);
             close();
@@ -192,7 +193,7 @@ final class MvBlobs implements BlobStore {
     public synchronized void close() {
         store.closeImmediately();
         try {
-            Files.deleteIfExists(file);
+            FileRetries.delete(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

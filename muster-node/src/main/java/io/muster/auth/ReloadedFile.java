@@ -1,9 +1,9 @@
 package io.muster.auth;
 
+import io.muster.platform.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -93,9 +93,7 @@ final class ReloadedFile<T> {
             if (bytes.length > BYTES_MAX) {
                 throw new JwtException(key + ": " + path + " is larger than 1 MiB: check the path");
             }
-            String text = new String(bytes, StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "")
-                    .strip();
+            String text = TextFiles.decode(bytes).strip();
             return previous != null && previous.text().equals(text)
                     ? previous
                     : new Content<>(text, parser.parse(text));

@@ -1,9 +1,9 @@
 package io.muster.discovery;
 
+import io.muster.platform.TextFiles;
 import io.muster.transport.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -33,8 +33,7 @@ final class PeerFile {
         }
         List<PeerAddress> all = new ArrayList<>();
         int number = 0;
-        // a file from Windows may begin with a byte order mark
-        String text = new String(bytes, StandardCharsets.UTF_8).replace("\uFEFF", "");
+        String text = TextFiles.decode(bytes);
         for (String line : text.split("\\R", -1)) {
             number++;
             for (String word : line.replaceFirst("#.*", "").split(",", -1)) {

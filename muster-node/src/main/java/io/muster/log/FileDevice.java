@@ -1,5 +1,7 @@
 package io.muster.log;
 
+import io.muster.platform.FileRetries;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -21,22 +23,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * The {@link LogDevice} for a directory in the file system. It uses {@link FileChannel} and never maps files, because a
- * mapped log is two to three times slower to fsync and turns a full disk into a crash. Directories are created with
- * mode 0700 and files with 0600. Symbolic links below the data directory are rejected. Every exception names the path,
- * and a full disk causes a {@link NoSpaceException}.
+ * mapped log is two to three times slower to fsync and turns a full disk into a crash. On POSIX systems, directories
+ * are created with mode 0700 and files with 0600. Symbolic links below the data directory are rejected. Every exception
+ * names the path, and a full disk causes a {@link NoSpaceException}.
  */
 public final class FileDevice implements LogDevice {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
-    private static final boolean WINDOWS =
-            System.getProperty("os.name", "").toLowerCase(Locale.ROOT).startsWith("windows");
-    private static final Pattern FULL = Pattern.compile(
-            "No space left on device|disk quota exceeded|not enough space on the disk", Pattern.CASE_INSENSITIVE);
+
     private static final int FILL = 1 << 20;
     /**
      * The number of zero bytes written to a new file between fsyncs. A larger backlog would delay the log's own fsyncs.
@@ -47,12 +45,12 @@ public final class FileDevice implements LogDevice {
      */
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(FILL).asReadOnlyBuffer();
 
-    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(10);
 
     private final Path directory;
     private final Set<OpenOption> access;
     private final FileWatch watch = new FileWatch();
-    private volatile Duration openTimeout = Duration.ZERO;
+    private volatile Duration retryTimeout = Duration.ZERO;
 
     /**
      * Creates a device for a directory, creating the directory if it is missing.
@@ -78,14 +76,13 @@ public final class FileDevice implements LogDevice {
      * Returns a task that detects whether another program has deleted, moved or replaced the node's files. Call this
      * method once the log is open.
      *
-     * <p>The call also changes how files are opened: if the process has no free file descriptor, opening is retried
-     * instead of failing at once.
+     * <p>From this call on, the device repeats a refused operation for ten minutes; see {@link FileRetries}.
      *
      * @return the task, which one thread must run periodically. If it finds such a file, it throws {@link
      *     LogFailedException}, and this device then rejects every operation that takes a file name
      */
     public Runnable supervise() {
-        openTimeout = OPEN_TIMEOUT;
+        retryTimeout = RETRY_TIMEOUT;
         if (exists(DirectoryLock.NAME)) {
             watch.opened(this, path(DirectoryLock.NAME));
         }
@@ -116,13 +113,7 @@ public final class FileDevice implements LogDevice {
             if (Files.isDirectory(path)) {
                 return;
             }
-            boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
-            FileAttribute<?>[] mode = posix
-                    ? new FileAttribute<?>[] {
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
-                    }
-                    : new FileAttribute<?>[0];
-            make(path.toAbsolutePath(), mode);
+            make(path.toAbsolutePath(), mode(path, "rwx------"));
         } catch (IOException e) {
             throw refused(path, e);
         }
@@ -175,7 +166,7 @@ public final class FileDevice implements LogDevice {
 
     /** Returns whether an I/O error means a full disk, judging by its English message or else by the free space. */
     private static boolean isFull(Path path, String reason) {
-        if (FULL.matcher(reason).find()) {
+        if (FileRetries.meansFullDisk(reason)) {
             return true;
         }
         try {
@@ -251,7 +242,8 @@ public final class FileDevice implements LogDevice {
             }
             OpenFile file = new OpenFile(
                     path,
-                    FileOpener.open(openTimeout, () -> FileChannel.open(path, createOptions(), fileMode(path))),
+                    FileRetries.run(
+                            path, retryTimeout, () -> FileChannel.open(path, createOptions(), mode(path, "rw-------"))),
                     watch);
             try {
                 file.fill(size);
@@ -322,20 +314,19 @@ public final class FileDevice implements LogDevice {
                 LinkOption.NOFOLLOW_LINKS);
     }
 
-    private static FileAttribute<?>[] fileMode(Path path) {
-        if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            return new FileAttribute<?>[0];
-        }
-        return new FileAttribute<?>[] {
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-        };
+    private static FileAttribute<?>[] mode(Path path, String permissions) {
+        return FileRetries.isPosix(path)
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
     }
 
     @Override
     public File open(String name) {
         try {
             Path path = checked(name);
-            return new OpenFile(path, FileOpener.open(openTimeout, () -> FileChannel.open(path, access)), watch);
+            return new OpenFile(path, FileRetries.run(path, retryTimeout, () -> FileChannel.open(path, access)), watch);
         } catch (IOException e) {
             throw refused(path(name), e);
         }
@@ -346,7 +337,14 @@ public final class FileDevice implements LogDevice {
         try {
             watch.forget(path(from));
             watch.forget(path(to));
-            Files.move(checked(from), checked(to), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            var unused = FileRetries.run(
+                    directory,
+                    retryTimeout,
+                    () -> Files.move(
+                            checked(from),
+                            checked(to),
+                            StandardCopyOption.ATOMIC_MOVE,
+                            StandardCopyOption.REPLACE_EXISTING));
             watch.add(path(to));
         } catch (IOException e) {
             throw refused(path(to), e);
@@ -357,7 +355,10 @@ public final class FileDevice implements LogDevice {
     public void delete(String name) {
         try {
             watch.forget(path(name));
-            Files.delete(checked(name));
+            var unused = FileRetries.run(directory, retryTimeout, () -> {
+                Files.delete(checked(name));
+                return true;
+            });
         } catch (IOException e) {
             throw refused(path(name), e);
         }
@@ -366,19 +367,19 @@ public final class FileDevice implements LogDevice {
     @Override
     public void forceDirectory(String name) {
         try {
-            forcePath(realDirectory(name), openTimeout);
+            forcePath(realDirectory(name), retryTimeout);
         } catch (IOException e) {
             throw refused(directory.resolve(name), e);
         }
     }
 
-    private static void forcePath(Path path, Duration openTimeout) throws IOException {
-        if (WINDOWS) {
+    private static void forcePath(Path path, Duration timeout) throws IOException {
+        if (!FileRetries.isPosix(path)) {
             return; // Windows cannot open directories, and its file systems journal the names.
         }
         boolean interrupted = Thread.interrupted();
         try (FileChannel channel =
-                FileOpener.open(openTimeout, () -> FileChannel.open(path, StandardOpenOption.READ))) {
+                FileRetries.run(path, timeout, () -> FileChannel.open(path, StandardOpenOption.READ))) {
             channel.force(true);
         } finally {
             restoreInterrupt(interrupted);

@@ -1,8 +1,8 @@
 package io.muster.tls;
 
+import io.muster.platform.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
@@ -27,7 +27,7 @@ final class KeyFiles {
     private KeyFiles() {}
 
     private static String text(CredentialFile file) {
-        return new String(file.content(), StandardCharsets.ISO_8859_1);
+        return TextFiles.decode(file.content());
     }
 
     static boolean isPem(CredentialFile file) {

@@ -1,5 +1,7 @@
 package io.muster.tls;
 
+import io.muster.config.JdkModules;
+import io.muster.platform.TextFiles;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -47,6 +49,10 @@ final class SharedSecret extends Credentials {
      * Derives credentials that authenticate this node with the first secret, and accept peers with any of the secrets.
      */
     static SharedSecret of(List<String> secrets) throws GeneralSecurityException {
+        if (Runtime.version().feature() == 21) {
+            // Later JDKs have Ed25519 in java.base.
+            JdkModules.require("a secret", "jdk.crypto.ec");
+        }
         List<KeyPair> pairs = new ArrayList<>();
         for (String secret : secrets) {
             pairs.add(derive(secret));
@@ -58,8 +64,7 @@ final class SharedSecret extends Credentials {
 
     /** Reads a file with one secret per line. */
     static SharedSecret read(CredentialFile file) throws GeneralSecurityException {
-        List<String> secrets = new String(file.content(), StandardCharsets.UTF_8)
-                .replace("\ufeff", "")
+        List<String> secrets = TextFiles.decode(file.content())
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

@@ -45,6 +45,7 @@ final class FileDeviceTest {
         SegmentedLog killed = Logs.open(device());
         assertEquals(Logs.entries(1, 500, 1, 300), killed.read(1, 1, 500, Long.MAX_VALUE));
         killed.close();
+        log.close();
         try (SegmentedLog again = Logs.open(device())) {
             assertEquals(500, again.restored(1).terms().lastIndex());
         }
@@ -143,12 +144,12 @@ final class FileDeviceTest {
     @Test
     void theErrorForAMissingFileContainsItsPath() {
         for (org.junit.jupiter.api.function.Executable refused : List.<org.junit.jupiter.api.function.Executable>of(
-                () -> device().open("gone"),
-                () -> device().delete("gone"),
-                () -> device().rename("was", "gone"),
-                () -> device().forceDirectory("gone"))) {
+                () -> device().open("gone"), () -> device().delete("gone"), () -> device().rename("was", "gone"))) {
             UncheckedIOException e = assertThrows(UncheckedIOException.class, refused);
             assertEquals(temp.resolve("data/gone") + ": no such file", e.getMessage());
+        }
+        if (posix()) {
+            assertThrows(UncheckedIOException.class, () -> device().forceDirectory("gone"));
         }
     }
 

@@ -2,11 +2,16 @@ package io.muster.tls;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class SharedSecretTest {
@@ -18,5 +23,21 @@ class SharedSecretTest {
                 "MCowBQYDK2VwAyEAymk6SS/XBpSQDM1pRvP5jZb53QWp1YREDg/jTV0iNJ8=",
                 Base64.getEncoder()
                         .encodeToString(secret.chain().getFirst().getPublicKey().getEncoded()));
+    }
+
+    @Test
+    void aSecretThatPowerShellHasSavedIsTheSameSecret(@TempDir Path directory) throws Exception {
+        String secret = "0123456789abcdef".repeat(4);
+        Object expected = SharedSecret.of(List.of(secret)).chain().getFirst().getPublicKey();
+        for (Charset charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE, StandardCharsets.UTF_8)) {
+            Path file = Files.writeString(directory.resolve("secret"), "\uFEFF" + secret + "\r\n", charset);
+            assertEquals(
+                    expected,
+                    SharedSecret.read(CredentialFile.read("key", file.toString()))
+                            .chain()
+                            .getFirst()
+                            .getPublicKey(),
+                    charset.name());
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.muster.node.storage;
 
 import io.muster.MusterConfig;
 import io.muster.Preset;
+import io.muster.platform.FileRetries;
 import io.muster.spi.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ public final class DevelopmentData {
             }
             Path aside = Files.createDirectory(directory.resolve(ASIDE + number));
             for (Path each : content) {
-                Files.move(each, aside.resolve(each.getFileName()));
+                FileRetries.move(each, aside.resolve(each.getFileName()));
             }
             return aside.toAbsolutePath();
         } catch (IOException e) {

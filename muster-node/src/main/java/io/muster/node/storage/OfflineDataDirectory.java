@@ -22,6 +22,7 @@ import io.muster.log.ReadOnlyDevice;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.peer.NodeMetadata;
 import io.muster.node.peer.NodeMetadataFile;
+import io.muster.platform.FileRetries;
 import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDamagedException;
@@ -395,7 +396,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         for (String name : names) {
             Path file = directory.resolve(name);
             if (Files.exists(file)) {
-                Files.move(file, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                FileRetries.move(file, aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         }
         LogDevice kept = new FileDevice(aside);

@@ -18,6 +18,7 @@ import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.NodeMetadata;
 import io.muster.node.peer.NodeMetadataFile;
+import io.muster.platform.FileRetries;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -132,7 +133,7 @@ public final class StagedBackup {
                 backup = BackupFormat.verify(in, Channels.newOutputStream(channel));
                 channel.force(true);
             }
-            created.addFirst(Files.move(temp, directory.resolve(STAGED)));
+            created.addFirst(FileRetries.move(temp, directory.resolve(STAGED)));
             device.forceDirectory("");
             created.clear();
             return backup;
@@ -145,7 +146,7 @@ public final class StagedBackup {
 
     private static void discard(Path path) {
         try {
-            Files.deleteIfExists(path);
+            FileRetries.delete(path);
         } catch (IOException e) {
             LOG.log(Level.WARNING, "MUSTER-0750 the restore leaves " + path + " behind", e);
         }

@@ -48,7 +48,8 @@ class DiskSpaceMonitorTest {
         assertNull(health.warning(), "at the mark");
         check(49);
         assertEquals(
-                "MUSTER-0205 only 4.9% of the disk of /data/n1 is free, 49 MiB, and muster.disk.low-watermark is 5%:"
+                "MUSTER-0205 only 4.9% of the disk of " + Path.of("/data/n1")
+                        + " is free, 49 MiB, and muster.disk.low-watermark is 5%:"
                         + " free some space there before the log needs it",
                 health.warning());
         assertEquals(49 * MIB, free());

@@ -5,6 +5,7 @@ import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.Outcome;
 import io.muster.json.Json;
+import io.muster.platform.FileRetries;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.operations.Operation;
@@ -221,7 +222,7 @@ public final class ManagementClient implements AutoCloseable {
             try (InputStream in = Files.newInputStream(temp)) {
                 backup = Backup.verify(in);
             }
-            Files.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
+            FileRetries.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
             if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
                 try (FileChannel names = FileChannel.open(directory)) {
                     names.force(true);
@@ -229,7 +230,7 @@ public final class ManagementClient implements AutoCloseable {
             }
             return backup;
         } finally {
-            Files.deleteIfExists(temp);
+            FileRetries.delete(temp);
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.node.backup.format;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
 import io.muster.config.StorageKeys;
+import io.muster.platform.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -43,8 +44,7 @@ public final class BackupKeys {
             throw refused("does not exist: give the path of a file, not its content");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            String text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8);
-            List<String> lines = text.replace("\uFEFF", "")
+            List<String> lines = TextFiles.decode(in.readNBytes(FILE_BYTES_MAX))
                     .lines()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))

@@ -2,11 +2,11 @@ package io.muster.service.management.internal;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.auth.JwtVerifier;
+import io.muster.platform.TextFiles;
 import io.muster.service.internal.config.ServiceKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -135,9 +135,9 @@ final class TokensFile {
 
     private List<String> lines(Content read) {
         try (InputStream in = Files.newInputStream(path)) {
-            String text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8);
+            String text = TextFiles.decode(in.readNBytes(BYTES_MAX));
             if (in.read() < 0) {
-                return text.replace("\uFEFF", "").lines().toList();
+                return text.lines().toList();
             }
             report(read, path + " is larger than 1 MiB: remove expired tokens and revocations");
         } catch (IOException e) {
