@@ -6,12 +6,19 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Relates loaded classes to their class files, and to the names in those files. */
 public final class Classes {
+    /** Many authors share a prefix such as {@code io.github} or {@code uk.co}. */
+    private static final Pattern ROOT_PACKAGE =
+            Pattern.compile("(?:(?:io|com)\\.git(?:hub|lab)\\.|org\\.(?:apache|eclipse)\\.|\\w\\w\\.(?:com?|org|net|gov"
+                    + "|ac)\\.|\\w{1,3}\\.)?[^.]+");
+
     private Classes() {}
 
     /** Returns the class file of a class, or null if its loader has none, as for a generated class. */
@@ -49,6 +56,22 @@ public final class Classes {
     public static boolean isOfJdk(Class<?> type) {
         ClassLoader loader = type.getClassLoader();
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    /**
+     * Returns whether a class is code of the application that {@code own} belongs to. The jar or directory decides. In
+     * an uber-jar, which holds Muster too, the root package must also be the same.
+     */
+    public static boolean sameApplication(Class<?> type, Class<?> own) {
+        return sameSource(type, own)
+                && (!sameSource(own, Classes.class)
+                        || rootPackage(type.getPackageName()).equals(rootPackage(own.getPackageName())));
+    }
+
+    /** Returns the beginning of a package's name that stands for its author, such as {@code com.acme}. */
+    public static String rootPackage(String name) {
+        Matcher root = ROOT_PACKAGE.matcher(name);
+        return root.lookingAt() ? root.group() : name;
     }
 
     /** Returns whether two classes come from the same jar or directory. */

@@ -1,5 +1,7 @@
 package io.muster.codec;
 
+import io.muster.config.JdkModules;
+import io.muster.platform.SerializationConstructors;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -10,6 +12,21 @@ import org.jspecify.annotations.Nullable;
 /** Creates instances of classes that have no constructor without parameters, so that decoding can set their fields. */
 final class BlankInstances {
     private BlankInstances() {}
+
+    /** Refuses a part of a state that this runtime could write to a snapshot, but might not restore from it. */
+    static void requireModule(Shape<?> state) {
+        if (JdkModules.has(SerializationConstructors.MODULE)) {
+            return;
+        }
+        for (Shape<?> part : ShapeWalk.all(state)) {
+            Class<?> type = part instanceof RecordShape ? Subclasses.extensible(part) : null;
+            if (type != null) {
+                JdkModules.require(
+                        "the snapshot of " + type.getName() + ", which has no constructor without parameters,",
+                        SerializationConstructors.MODULE);
+            }
+        }
+    }
 
     /**
      * Returns a factory for a class whose constructor takes its builder, as Lombok's {@code @SuperBuilder} generates
@@ -56,14 +73,7 @@ final class BlankInstances {
         }
         Constructor<?> blank;
         try {
-            // A direct reference causes a compiler warning that cannot be suppressed.
-            Class<?> factories = Class.forName("sun.reflect.ReflectionFactory");
-            blank = (Constructor<?>) factories
-                    .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                    .invoke(
-                            factories.getMethod("getReflectionFactory").invoke(null),
-                            type,
-                            Object.class.getConstructor());
+            blank = SerializationConstructors.of(type, Object.class.getConstructor());
         } catch (ReflectiveOperationException e) {
             return null;
         }

@@ -169,8 +169,10 @@ final class ClassShapes {
         }
         try {
             List<Members.Member> members = new ArrayList<>();
+            boolean allFinal = true;
             for (OwnedField owned : OwnedField.of(type, place, f -> true, builder)) {
                 Field field = owned.field();
+                allFinal &= Modifier.isFinal(field.getModifiers());
                 members.add(new Members.Member(
                                 Names.of(field.getName(), field),
                                 Access.getter(field),
@@ -183,7 +185,7 @@ final class ClassShapes {
             checkDistinct(raw, members, place);
             checkNames(raw, members, place);
             members.sort(Comparator.comparing(member -> member.names().stored()));
-            shape.complete(members, factory);
+            shape.complete(members, factory, allFinal);
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         }

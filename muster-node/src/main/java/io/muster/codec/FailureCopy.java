@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.platform.SerializationConstructors;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -21,11 +22,7 @@ final class FailureCopy {
      */
     static Throwable construct(Class<?> type, Constructor<?> inherited, @Nullable Object... arguments)
             throws ReflectiveOperationException {
-        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-        Constructor<?> constructor =
-                (Constructor<?>) factory.getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-                        .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, inherited);
-        return (Throwable) constructor.newInstance(arguments);
+        return (Throwable) SerializationConstructors.of(type, inherited).newInstance(arguments);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.muster.codec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes a plain class by field name. Decoding calls the no-argument constructor and then sets the fields. */
 final class ObjectShape implements Shape<Object> {
+    private static final Object UNKNOWN = new Object();
+
     private final Class<?> type;
     private final Subclasses subclasses;
     private Members members;
@@ -20,6 +23,11 @@ final class ObjectShape implements Shape<Object> {
      * constructor will create during decoding. Null until first use; racing threads may each create one.
      */
     private volatile @Nullable Sample sample;
+
+    private boolean finalFields;
+
+    /** The result of {@link #singleton}. It is found late, because that initializes the class. */
+    private volatile @Nullable Object singleton = UNKNOWN;
 
     /**
      * A newly constructed instance.
@@ -41,7 +49,8 @@ final class ObjectShape implements Shape<Object> {
         };
     }
 
-    void complete(List<Members.Member> fields, Access.Factory constructor) {
+    void complete(List<Members.Member> fields, Access.Factory constructor, boolean allFinal) {
+        finalFields = allFinal;
         members = new Members(type.getSimpleName(), fields, new RemovedMembers(type));
         factory = constructor;
     }
@@ -132,9 +141,23 @@ final class ObjectShape implements Shape<Object> {
         return set(made, members.read(in, made));
     }
 
-    /** Assigns the decoded {@code values} to the fields of the new instance {@code made}, and returns that instance. */
+    /**
+     * Returns the singleton, or else assigns the decoded {@code values} to the new instance {@code made} and returns
+     * that.
+     */
     Object set(Object made, @Nullable Object[] values) {
-        return members.set(made, values);
+        Object only = singleton();
+        return only != null ? only : members.set(made, values);
+    }
+
+    /** Returns the only instance of the class, or null if there can be others or if its content can change. */
+    @SuppressWarnings("ReferenceEquality") // the marker has only its identity
+    @Nullable
+    Object singleton() {
+        if (singleton == UNKNOWN) {
+            singleton = finalFields && members.immutable(new HashSet<>()) ? Singletons.of(type) : null;
+        }
+        return singleton;
     }
 
     @Override

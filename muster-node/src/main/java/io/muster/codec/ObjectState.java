@@ -57,6 +57,7 @@ public final class ObjectState {
             if (!supported || constant) {
                 continue;
             }
+            BlankInstances.requireModule(shape);
             String path = owned.place(place).path();
             if (!ids.add(owned.id())) {
                 String twice =

@@ -76,6 +76,7 @@ final class Subclasses {
             throw CodecProblem.exception(problems);
         }
         shape = codecs().<Object>of(type, "").shape();
+        BlankInstances.requireModule(shape);
         known.put(type, shape);
         return shape;
     }
@@ -122,7 +123,8 @@ final class Subclasses {
         return shown instanceof ObjectShape object ? object.members() : ((RecordShape) shown).members();
     }
 
-    private synchronized @Nullable Shape<?> storable(Class<?> type) {
+    /** Returns the shape of a subclass, or null if it cannot be stored. */
+    synchronized @Nullable Shape<?> storable(Class<?> type) {
         return shown.computeIfAbsent(
                         type,
                         key -> codecs().problems(key, "").isEmpty()

@@ -38,7 +38,9 @@ final class UnsupportedTypes {
             return closed(type, "Throw it, or pass its message; a value cannot hold a stack trace");
         }
         if (!isPlatform(type)) {
-            return null;
+            return DeferredTypes.isDeferred(type)
+                    ? closed(type, "It stands for work that is not done yet: wait for it, and use its result")
+                    : null;
         }
         if (type == Object.class) {
             return new Refusal(

@@ -80,12 +80,19 @@ final class ValueNotes {
         }
         if (Subclasses.extensible(shape) != null && RecordShape.hasIdentity(type)) {
             String constant = CONSTANTS.get(type).get(value);
-            if (constant != null) {
+            if (constant != null && !isSingleton(shape, type)) {
                 changes.accept("the constant " + constant
                         + " becomes a copy that is not equal to it. Use an enum or a record");
             }
         }
         return Subclasses.isSubclass(shape, value) ? Note.of(Note.SUBCLASS, type.getName()) : Note.NONE;
+    }
+
+    private static boolean isSingleton(Shape<?> declared, Class<?> type) {
+        Subclasses all =
+                declared instanceof ObjectShape object ? object.subclasses() : ((RecordShape) declared).subclasses();
+        Shape<?> own = Subclasses.extensible(declared) == type ? declared : all.storable(type);
+        return own instanceof ObjectShape object && object.singleton() != null;
     }
 
     /** Returns the note for a collection or map. */

@@ -1,6 +1,7 @@
 package io.muster.discovery;
 
 import io.muster.MusterConfig;
+import io.muster.config.JdkModules;
 import io.muster.spi.PeerDiscovery;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -38,6 +39,7 @@ final class SrvDiscovery implements PeerDiscovery {
      * server} is empty, the system's DNS servers are used.
      */
     SrvDiscovery(String name, String server) {
+        JdkModules.require("discovery by SRV records", "jdk.naming.dns");
         this.name = name;
         this.server = server;
     }

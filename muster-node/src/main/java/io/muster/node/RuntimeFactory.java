@@ -6,6 +6,7 @@ import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
 import io.muster.codec.Codecs;
+import io.muster.config.JdkModules;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogFailedException;
 import io.muster.log.ReadOnlyDevice;
@@ -41,6 +42,7 @@ public final class RuntimeFactory implements NodeFactory {
 
     @Override
     public void prepare(MusterConfig config) {
+        JdkModules.require("a node", "java.management", "java.naming");
         Codecs.configure(config);
     }
 

@@ -4,6 +4,7 @@ import io.muster.ClusterEvent;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.config.JdkModules;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.json.Json;
 import io.muster.service.internal.Driver;
@@ -88,6 +89,9 @@ final class AlertWebhook {
 
     /** All pauses and timeouts are multiples of the unit. */
     static Optional<AlertWebhook> of(MusterConfig config, Duration unit) {
+        if (config.get(ServiceKeys.ALERTS_WEBHOOK_URL).isPresent()) {
+            JdkModules.require("the alert webhook", "java.net.http");
+        }
         return WebhookEndpoint.of(config).map(endpoint -> new AlertWebhook(endpoint, config, unit));
     }
 

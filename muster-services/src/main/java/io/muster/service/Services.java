@@ -7,6 +7,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
+import io.muster.config.JdkModules;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.DataModule;
@@ -183,6 +184,7 @@ public final class Services implements AutoCloseable {
      * @return services that do not run yet
      */
     public static Services prepare(MusterConfig config, Collection<Service> services) {
+        JdkModules.require("a node with services", "java.sql");
         return new Services(config, services);
     }
 

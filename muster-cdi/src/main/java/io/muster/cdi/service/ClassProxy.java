@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.extension.model.Members;
+import io.muster.platform.SerializationConstructors;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -102,10 +103,7 @@ final class ClassProxy {
         Class<?> made =
                 MethodHandles.privateLookupIn(type, MethodHandles.lookup()).defineClass(classFile(methods));
         made.getField("methods").set(null, methods);
-        Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
-        Constructor<?> allocator = (Constructor<?>) factory.getMethod(
-                        "newConstructorForSerialization", Class.class, Constructor.class)
-                .invoke(factory.getMethod("getReflectionFactory").invoke(null), made, Object.class.getConstructor());
+        Constructor<?> allocator = SerializationConstructors.of(made, Object.class.getConstructor());
         return new Generated(allocator, made.getField("handler"));
     }
 

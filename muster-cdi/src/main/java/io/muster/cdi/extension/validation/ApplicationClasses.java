@@ -57,8 +57,7 @@ record ApplicationClasses(Class<?> bean, CodeWalk files) {
     }
 
     private static String root(Class<?> type) {
-        String[] names = type.getPackageName().split("\\.", -1);
-        return names.length > 1 && names[0].length() <= 3 ? names[0] + "." + names[1] : names[0];
+        return Classes.rootPackage(type.getPackageName());
     }
 
     static boolean isReviewed(Class<?> owner, String method) {

@@ -107,7 +107,7 @@ final class WorkflowCodeCheck {
 
     /** Libraries, such as loggers, read clocks and catch everything for their own purposes. */
     private boolean own(Executable method) {
-        return Classes.sameSource(method.getDeclaringClass(), workflow);
+        return Classes.sameApplication(method.getDeclaringClass(), workflow);
     }
 
     private static String place(Executable method) {
