@@ -79,6 +79,8 @@
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
     <opentelemetry.version>1.62.0</opentelemetry.version>
+    <micrometer.version>1.15.2</micrometer.version>
+    <mutiny.version>3.0.1</mutiny.version>
     <helidon.version>4.3.0</helidon.version>
     <quarkus.version>3.33.2</quarkus.version>
 

@@ -4,6 +4,7 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.health.GroupChecks;
 import io.muster.cdi.metrics.AnnotatedMeters;
+import io.muster.cdi.metrics.TelemetryExport;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.ArrayList;
@@ -40,13 +41,14 @@ final class OptionalBeans {
                         "io.muster.cdi.rest.StatusResource"));
         BY_API.put(METRICS, List.of("io.muster.cdi.metrics.NodeGauges"));
         BY_API.put("io.opentelemetry.api.OpenTelemetry", List.of("io.muster.cdi.metrics.OpenTelemetryBinding"));
+        BY_API.put("io.micrometer.core.instrument.MeterRegistry", List.of("io.muster.cdi.metrics.MicrometerBinding"));
     }
 
     private OptionalBeans() {}
 
     /** Returns the bean classes whose API is on the class path. */
     static List<Class<?>> present() {
-        List<Class<?>> present = new ArrayList<>();
+        List<Class<?>> present = new ArrayList<>(List.of(TelemetryExport.class));
         BY_API.forEach((api, beans) -> {
             if (isPresent(api)) {
                 for (String bean : beans) {

@@ -14,6 +14,9 @@ import java.util.regex.Pattern;
 record MetricName(String name, Map<String, String> labels) {
     private static final Pattern LABEL = Pattern.compile("([a-zA-Z_]\\w*)=\"([^\"]*)\"");
 
+    private static final Pattern HISTOGRAM_SERIES =
+            Pattern.compile("muster_\\w+_latency_microseconds_(bucket|count|sum)");
+
     static MetricName of(String text) {
         int brace = text.indexOf('{');
         if (brace < 0) {
@@ -25,6 +28,11 @@ record MetricName(String name, Map<String, String> labels) {
             labels.put(label.group(1), label.group(2));
         }
         return new MetricName(text.substring(0, brace), labels);
+    }
+
+    /** Returns whether this is a series of a latency histogram, which a library with histograms produces itself. */
+    boolean isOfHistogram() {
+        return HISTOGRAM_SERIES.matcher(name).matches();
     }
 
     boolean isCounter() {

@@ -27,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +38,9 @@ public class OpenTelemetryBinding {
     static final String SCOPE = "io.muster";
 
     private static final Logger LOG = System.getLogger("io.muster.cdi");
-    private static final Pattern HISTOGRAM_SERIES =
-            Pattern.compile("muster_\\w+_latency_microseconds_(bucket|count|sum)");
 
     private final Cluster cluster;
+    private final TelemetryExport export;
     private final Instance<OpenTelemetry> libraries;
     private final Map<String, ObservableLongMeasurement> instruments = new HashMap<>();
     private final Map<String, LongHistogram> histograms = new ConcurrentHashMap<>();
@@ -54,12 +52,14 @@ public class OpenTelemetryBinding {
     @SuppressWarnings("NullAway") // no method of theirs uses it
     protected OpenTelemetryBinding() {
         this.cluster = null;
+        this.export = null;
         this.libraries = null;
     }
 
     @Inject
-    OpenTelemetryBinding(Cluster cluster, Instance<OpenTelemetry> libraries) {
+    OpenTelemetryBinding(Cluster cluster, TelemetryExport export, Instance<OpenTelemetry> libraries) {
         this.cluster = cluster;
+        this.export = export;
         this.libraries = libraries;
     }
 
@@ -73,7 +73,7 @@ public class OpenTelemetryBinding {
             OpenTelemetry library = libraries.get();
             Meter meter = library.getMeter(SCOPE);
             Telemetry telemetry = cluster.telemetry();
-            telemetry.export(new OpenTelemetryTracer(library), (name, micros) -> histograms
+            export.add(telemetry, new OpenTelemetryTracer(library), (name, micros) -> histograms
                     .computeIfAbsent(name, absent -> histogram(meter, name, telemetry.buckets()))
                     .record(micros));
             follow(meter);
@@ -120,8 +120,7 @@ public class OpenTelemetryBinding {
         int before = instruments.size();
         for (String text : MetricPoller.collect(cluster).keySet()) {
             MetricName metric = MetricName.of(text);
-            if (!instruments.containsKey(metric.name())
-                    && !HISTOGRAM_SERIES.matcher(metric.name()).matches()) {
+            if (!instruments.containsKey(metric.name()) && !metric.isOfHistogram()) {
                 instruments.put(
                         metric.name(),
                         metric.isCounter()
