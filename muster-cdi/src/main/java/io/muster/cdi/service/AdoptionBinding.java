@@ -69,8 +69,20 @@ public final class AdoptionBinding implements ServiceBinding {
 
     @Override
     public void inspect(Class<?> bean, Inspection inspection) {
-        for (Method method : enabled(inspection.config()) ? Members.methods(bean) : List.<Method>of()) {
-            if (!foreign(method)) {
+        for (Method method : Members.methods(bean)) {
+            if (Stream.of(method.getAnnotations())
+                            .anyMatch(each -> Members.isQuarkusSchedule(
+                                    each.annotationType().getName()))
+                    && !Boolean.parseBoolean(inspection.expand("${quarkus.quartz.clustered:false}"))) {
+                inspection
+                        .problems()
+                        .warning(
+                                1615,
+                                bean.getSimpleName() + "." + method.getName(),
+                                "has Quarkus's @Scheduled, so it runs on every node. To run it on one, use"
+                                        + " @ClusterScheduled");
+            }
+            if (!enabled(inspection.config()) || !foreign(method)) {
                 continue;
             }
             inspection.enable(Service.LOCKS);

@@ -86,6 +86,14 @@ public final class BeanAccess {
         return this.<B, @Nullable Object>use(bean, target -> Members.invoke(method, target, arguments));
     }
 
+    /** Calls a method whose result is not used, and returns when its work is done; see {@link DiscardedResults}. */
+    <B> void run(Bean<B> bean, Method method, @Nullable Object... arguments) throws Exception {
+        var unused = use(bean, target -> {
+            DiscardedResults.complete(method, Members.invoke(method, target, arguments));
+            return true;
+        });
+    }
+
     /** Runs code in a request context. */
     public <R extends @Nullable Object> R inRequest(Callable<R> code) throws Exception {
         Control pooled = idle.poll();

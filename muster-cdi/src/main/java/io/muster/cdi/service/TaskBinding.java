@@ -24,8 +24,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,12 +87,12 @@ final class TaskBinding implements ServiceBinding {
         if (Modifier.isStatic(method.getModifiers())
                 || parameters.length > 1
                 || (parameters.length == 1 && parameters[0] != ScheduledRun.class)
-                || CompletionStage.class.isAssignableFrom(method.getReturnType())
-                || Future.class.isAssignableFrom(method.getReturnType())) {
+                || DiscardedResults.isRefused(method.getReturnType())) {
             problems.error(
                     1612,
                     where,
-                    "cannot be scheduled. Make it an instance method that returns when its work is done, with no"
+                    "cannot be scheduled. Make it an instance method that returns when its work is done or"
+                            + " returns a Uni, with no"
                             + " parameter or one ScheduledRun");
         }
         try {
@@ -193,7 +191,7 @@ final class TaskBinding implements ServiceBinding {
                     .register(
                             name,
                             scheduled.schedule(),
-                            run -> beans.call(
+                            run -> beans.run(
                                     bean,
                                     method,
                                     method.getParameterCount() == 0 ? new Object[0] : new Object[] {run}));

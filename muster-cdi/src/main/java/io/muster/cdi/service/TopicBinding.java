@@ -37,8 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /** Finds and checks injected topics, {@link TopicConsumer} methods and {@link ChangeStream}s, and runs them. */
@@ -115,13 +113,12 @@ final class TopicBinding implements ServiceBinding {
     }
 
     private void consumer(Class<?> bean, Method method, TopicConsumer annotation, String where, Inspection inspection) {
-        Class<?> result = method.getReturnType();
+
         if (Modifier.isStatic(method.getModifiers())
                 || method.getParameterCount() != 1
-                || CompletionStage.class.isAssignableFrom(result)
-                || Future.class.isAssignableFrom(result)) {
+                || DiscardedResults.isRefused(method.getReturnType())) {
             throw new IllegalArgumentException("cannot consume a topic. Make it an instance method with one parameter"
-                    + " that returns when its work is done");
+                    + " that returns when its work is done or returns a Uni");
         }
         if (Stereotypes.isReplicated(bean)) {
             throw new IllegalArgumentException(
@@ -243,7 +240,7 @@ final class TopicBinding implements ServiceBinding {
         for (Consumer consumer : consumers) {
             Bean<?> bean = beans.find(consumer.bean);
             consumer.method.setAccessible(true);
-            MessageHandler<Object> handler = message -> beans.call(bean, consumer.method, message);
+            MessageHandler<Object> handler = message -> beans.run(bean, consumer.method, message);
             if (consumer.key.durable) {
                 var unused = services.topics()
                         .durable(consumer.key.topic, consumer.type)

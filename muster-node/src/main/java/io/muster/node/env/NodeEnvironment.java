@@ -8,6 +8,7 @@ import io.muster.log.DirectoryLock;
 import io.muster.log.FileDevice;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
+import io.muster.platform.EventLoops;
 import io.muster.raft.ReplicationLimits;
 import io.muster.transport.NioTransport;
 import io.muster.transport.Resolver;
@@ -168,6 +169,9 @@ public interface NodeEnvironment {
     /** Waits for a future, like {@link CompletableFuture#get(long, TimeUnit)}. */
     default <T extends @Nullable Object> T get(CompletableFuture<T> future, long nanos)
             throws InterruptedException, ExecutionException, TimeoutException {
+        if (!future.isDone()) {
+            EventLoops.warnIfCurrent();
+        }
         return CoarseParking.PROCESS.get(future, nanos);
     }
 
@@ -183,6 +187,7 @@ public interface NodeEnvironment {
 
     /** Parks a caller's thread like {@link LockSupport#parkNanos(Object, long)}. May return early. */
     default void park(Object blocker, long nanos) {
+        EventLoops.warnIfCurrent();
         CoarseParking.PROCESS.park(blocker, nanos);
     }
 

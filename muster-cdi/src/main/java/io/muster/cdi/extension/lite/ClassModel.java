@@ -2,6 +2,7 @@ package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.Members;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Stereotype;
@@ -75,6 +76,14 @@ final class ClassModel {
                         || type.fields().stream().anyMatch(field -> mentions(field.type()))
                         || Stream.concat(type.methods().stream(), type.constructors().stream())
                                 .anyMatch(ClassModel::usesMuster))
+                .orElse(false);
+    }
+
+    /** Returns whether Quarkus schedules a method of a class. */
+    static boolean isScheduledByQuarkus(ClassInfo type) {
+        return known(() -> type.methods().stream()
+                        .anyMatch(method ->
+                                method.hasAnnotation(annotation -> Members.isQuarkusSchedule(annotation.name()))))
                 .orElse(false);
     }
 

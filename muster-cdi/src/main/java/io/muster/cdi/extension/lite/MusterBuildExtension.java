@@ -136,7 +136,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
             return;
         }
         ClassInfo type = bean.declaringClass();
-        if (ClassModel.usesMuster(type)) {
+        if (ClassModel.usesMuster(type) || ClassModel.isScheduledByQuarkus(type)) {
             beans.put(type.name(), type);
         }
         ClassModel.replicated(type)

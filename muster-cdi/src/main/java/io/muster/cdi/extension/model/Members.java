@@ -65,4 +65,9 @@ public final class Members {
             throw e.getCause() instanceof Exception failure ? failure : e;
         }
     }
+
+    /** Returns whether an annotation is Quarkus's {@code @Scheduled}, or the container of several. */
+    public static boolean isQuarkusSchedule(String annotation) {
+        return annotation.startsWith("io.quarkus.scheduler.Scheduled");
+    }
 }

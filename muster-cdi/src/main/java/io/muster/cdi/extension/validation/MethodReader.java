@@ -15,6 +15,7 @@ import io.muster.cdi.extension.model.ReplicatedBean.Signature;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
+import io.muster.codec.DeferredTypes;
 import io.muster.codec.FailureCodec;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
@@ -39,8 +40,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
@@ -340,11 +339,9 @@ final class MethodReader {
     private boolean checkReturn(Method method, String where, Type result) {
         Class<?> type = method.getReturnType();
         boolean stage = type == CompletionStage.class || type == CompletableFuture.class;
-        boolean open = Future.class.isAssignableFrom(type)
-                || CompletionStage.class.isAssignableFrom(type)
+        boolean open = DeferredTypes.isDeferred(type)
                 || BaseStream.class.isAssignableFrom(type)
-                || Iterator.class.isAssignableFrom(type)
-                || Flow.Publisher.class.isAssignableFrom(type);
+                || Iterator.class.isAssignableFrom(type);
         if (open && !stage) {
             problems.error(
                     1108,

@@ -3,6 +3,7 @@ package io.muster.service.entity.internal;
 import io.muster.MusterConfig;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.Codecs;
+import io.muster.codec.DeferredTypes;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
@@ -25,9 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -158,8 +157,7 @@ public final class EntityModel {
         if (Modifier.isStatic(method.getModifiers()) || Modifier.isPrivate(method.getModifiers())) {
             return "has @Rpc but is static or private. Remove the modifier or the annotation";
         }
-        if (Future.class.isAssignableFrom(method.getReturnType())
-                || CompletionStage.class.isAssignableFrom(method.getReturnType())) {
+        if (DeferredTypes.isDeferred(method.getReturnType())) {
             return "is asynchronous. Return the value itself, and use tell for calls that do not wait";
         }
         if (rpc.persisted() && method.getReturnType() == Stream.class) {

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.DeferredTypes;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
@@ -29,8 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -78,7 +77,7 @@ public final class ActivityType implements RecordedArguments.Callee {
         TypeVariables variables = new TypeVariables(bean);
         Type resultType = variables.resolve(method.getGenericReturnType());
         Class<?> returned = TypeVariables.erasure(resultType);
-        if (Future.class.isAssignableFrom(returned) || CompletionStage.class.isAssignableFrom(returned)) {
+        if (DeferredTypes.isDeferred(returned)) {
             throw new IllegalArgumentException(name
                     + " returns a future. Return the result itself, and use WorkflowContext.start for parallel work");
         }
