@@ -163,7 +163,7 @@ public final class ConfigText {
     }
 
     /** Returns whether a host is this machine's loopback address, without asking the resolver. */
-    static boolean loopback(String host) {
+    public static boolean loopback(String host) {
         return host.matches("(?i)localhost|127\\.\\d+\\.\\d+\\.\\d+|::1|0:0:0:0:0:0:0:1");
     }
 

@@ -156,7 +156,7 @@ public final class ServiceDeployment implements Addon.Deployed {
         if (node.config().client()) {
             describeClient();
         }
-        container.createInstance().select(ServiceRuntime.class).get().set(services);
+        container.createInstance().select(ServiceRuntime.class).get().set(services, container);
         if (!node.config().membership().witness()) {
             BeanAccess access = new BeanAccess(container);
             bindings.forEach(binding -> binding.prepare(services, access));

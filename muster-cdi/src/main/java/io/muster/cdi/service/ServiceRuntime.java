@@ -3,7 +3,9 @@ package io.muster.cdi.service;
 import io.muster.ClusterStatus;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.Preset;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.LaunchDefaults;
 import io.muster.release.OpenWork;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -15,6 +17,7 @@ import io.muster.spi.BackupTarget;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.inject.Inject;
 import java.util.Locale;
 import java.util.Map;
@@ -41,11 +44,18 @@ public class ServiceRuntime implements OpenWork, Addon.Health {
     /** Called by the container. */
     public ServiceRuntime() {}
 
-    void set(Services running) {
+    void set(Services running, BeanContainer container) {
         Objects.requireNonNull(backupTargets).forEach(running::addBackupTarget);
         Config config = ConfigProvider.getConfig();
-        management = new ManagementApi(running, key -> setting(config, key));
+        Map<String, String> defaults = LaunchDefaults.current(config);
+        ManagementApi api = new ManagementApi(running, key -> setting(config, key)
+                .or(() -> Optional.ofNullable(defaults.get(key)).map(value -> new Setting(key, value, "default"))));
+        management = api;
         services = running;
+        if (running.node().config().preset() == Preset.DEVELOPMENT) {
+            HttpAddress.of(key -> setting(config, key).map(Setting::value), container)
+                    .ifPresent(address -> api.logDashboard(address.port(), address.root()));
+        }
     }
 
     @Override

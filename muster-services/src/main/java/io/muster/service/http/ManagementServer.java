@@ -3,6 +3,7 @@ package io.muster.service.http;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.muster.DeploymentRejectedException;
+import io.muster.config.JdkModules;
 import io.muster.service.Services;
 import io.muster.service.management.internal.ApiRequest;
 import io.muster.service.management.internal.ApiResponse;
@@ -93,7 +94,11 @@ public final class ManagementServer implements AutoCloseable {
      * @throws DeploymentRejectedException if the address cannot be bound, or the settings of the tokens are invalid
      */
     public static ManagementServer start(Services services, InetSocketAddress address) {
-        return new ManagementServer(services, Objects.requireNonNull(address, "address"), CLIENT_TIMEOUT);
+        JdkModules.require("ManagementServer", "jdk.httpserver");
+        ManagementServer started =
+                new ManagementServer(services, Objects.requireNonNull(address, "address"), CLIENT_TIMEOUT);
+        started.api.logDashboard(started.address.getPort(), "");
+        return started;
     }
 
     /** {@return the bound address and port} */

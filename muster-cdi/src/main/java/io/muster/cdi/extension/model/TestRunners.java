@@ -6,7 +6,9 @@ public final class TestRunners {
 
     /** Returns whether the test extension of Quarkus, Helidon or Weld is starting the application on this thread. */
     public static boolean active() {
-        return quarkus() || calledFrom("io.helidon.microprofile.testing.") || calledFrom("org.jboss.weld.junit");
+        return quarkusMode().equals("TEST")
+                || calledFrom("io.helidon.microprofile.testing.")
+                || calledFrom("org.jboss.weld.junit");
     }
 
     /** Returns whether Muster's simulator is starting the application on this thread. */
@@ -19,15 +21,16 @@ public final class TestRunners {
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith(prefix)));
     }
 
-    private static boolean quarkus() {
+    /** Returns the name of Quarkus's launch mode, or an empty string on another runtime. */
+    static String quarkusMode() {
         try {
             Class<?> mode = Class.forName(
                     "io.quarkus.runtime.LaunchMode",
                     true,
                     Thread.currentThread().getContextClassLoader());
-            return String.valueOf(mode.getMethod("current").invoke(null)).equals("TEST");
+            return String.valueOf(mode.getMethod("current").invoke(null));
         } catch (ReflectiveOperationException | LinkageError anotherRuntime) {
-            return false;
+            return "";
         }
     }
 }

@@ -9,12 +9,12 @@ import io.muster.cdi.extension.model.BeanKeys;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
+import io.muster.cdi.extension.model.LaunchDefaults;
 import io.muster.cdi.extension.model.Migration;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.cdi.extension.model.Stereotypes;
-import io.muster.cdi.extension.model.TestRunners;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codec.Codecs;
 import io.muster.codec.ObjectState;
@@ -72,7 +72,9 @@ public final class DeploymentReader {
      */
     public Optional<Deployment> read(Collection<AnnotatedType<?>> types, Collection<AnnotatedType<?>> bystanders) {
         Set<String> names = names();
-        MusterConfig.Reading reading = MusterConfig.read(this::value, names);
+        Map<String, String> defaults = LaunchDefaults.current(source);
+        MusterConfig.Reading reading =
+                MusterConfig.read(key -> Optional.ofNullable(value(key)).orElse(defaults.get(key)), names);
         problems.add(reading);
         reading.config().ifPresent(Codecs::configure);
         // An invalid configuration is reported by itself, and must not make every migration an error too.
@@ -166,7 +168,7 @@ public final class DeploymentReader {
             if (value.isEmpty()) {
                 checkExpression(key, source.getConfigValue(key));
             }
-            return value.orElseGet(() -> key.equals("muster.preset") && TestRunners.active() ? "testing" : null);
+            return value.orElse(null);
         } catch (NoSuchElementException | IllegalArgumentException e) {
             problems.error(1502, key, "has a value that the configuration cannot give: " + e.getMessage());
             return null;

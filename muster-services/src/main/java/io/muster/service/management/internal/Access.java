@@ -2,7 +2,9 @@ package io.muster.service.management.internal;
 
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.Preset;
 import io.muster.auth.JwtVerifier;
+import io.muster.config.ConfigText;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +41,7 @@ final class Access implements ProblemSource {
                     + " or sign in with the role muster-admin or muster-monitor";
 
     private final MusterNode node;
+    private final Optional<String> developmentToken;
     private final @Nullable TokensFile file;
     private final @Nullable JwtTokens jwts;
     private final List<byte[]> admins;
@@ -83,8 +87,26 @@ final class Access implements ProblemSource {
                 .map(path -> new TokensFile(path, node.host()::nanoTime))
                 .orElse(null);
         jwts = JwtTokens.of(config);
-        admins = digests(config.get(ServiceKeys.MANAGEMENT_ADMIN_TOKEN));
+        Optional<String> admin = config.get(ServiceKeys.MANAGEMENT_ADMIN_TOKEN);
         monitors = digests(config.get(ServiceKeys.MANAGEMENT_MONITOR_TOKEN));
+        boolean configured = admin.isPresent() || !monitors.isEmpty() || file != null || jwts != null;
+        developmentToken = !configured && isForDevelopment(config) ? Optional.of(ProcessToken.VALUE) : Optional.empty();
+        admins = digests(admin.or(() -> developmentToken));
+    }
+
+    /** Holds one token for the process, so that an open dashboard stays signed in through a live reload. */
+    private static final class ProcessToken {
+        static final String VALUE = UUID.randomUUID().toString();
+    }
+
+    static boolean isForDevelopment(MusterConfig config) {
+        return config.preset() == Preset.DEVELOPMENT
+                && ConfigText.loopback(config.node().host());
+    }
+
+    /** Returns the admin token of a development node that has no configured credentials. */
+    Optional<String> developmentToken() {
+        return developmentToken;
     }
 
     private static List<byte[]> digests(Optional<String> tokens) {

@@ -152,6 +152,21 @@ public final class ManagementApi {
         return List.copyOf(settings.values());
     }
 
+    /**
+     * Logs a link that opens the dashboard, if this is a development node on loopback.
+     *
+     * @param root the path before {@code /muster}
+     */
+    public void logDashboard(int port, String root) {
+        if (Access.isForDevelopment(node.config())) {
+            // A browser sends the fragment to no server.
+            String signIn =
+                    access.developmentToken().map(token -> "#token=" + token).orElse("");
+            System.getLogger("io.muster")
+                    .log(Level.INFO, "dashboard: http://127.0.0.1:" + port + root + "/muster/ui" + signIn);
+        }
+    }
+
     /** Stops recording events. */
     public void stop() {
         trend.stop();

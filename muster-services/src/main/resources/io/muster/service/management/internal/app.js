@@ -282,7 +282,16 @@ byId('theme').onclick = () => {
   const theme = (document.documentElement.dataset.theme || system) === 'dark' ? 'light' : 'dark';
   localStorage.setItem('muster-theme', document.documentElement.dataset.theme = theme);
 };
-window.onhashchange = () => { banner('notice', ''); byId('send').close(); byId('ask').close(); scrollTo(0, 0); refresh(); };
+/** The link that a development node logs has the token. It must not stay in the address bar or the history. */
+function takeToken() {
+  const token = /^#token=([!-~]+)$/.exec(location.hash)?.[1];
+  if (token) {
+    sessionStorage.setItem('muster-token', token);
+    history.replaceState(null, '', location.pathname);
+  }
+}
+takeToken();
+window.onhashchange = () => { takeToken(); banner('notice', ''); byId('send').close(); byId('ask').close(); scrollTo(0, 0); refresh(); };
 document.documentElement.dataset.theme = localStorage.getItem('muster-theme') ?? '';
 state.draw = draw;
 poll();

@@ -1,0 +1,56 @@
+package io.muster.cdi.extension.model;
+
+import io.muster.ConfigKeys;
+import io.muster.config.ClusterKeys;
+import io.muster.config.StorageKeys;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.Config;
+
+/** The values of unset keys in a test and in Quarkus's development mode, so that neither needs any configuration. */
+public final class LaunchDefaults {
+    private static final String PRESET = ClusterKeys.PRESET.name();
+
+    /** With one of these, a node has peers or expects them. */
+    private static final Pattern TOPOLOGY =
+            Pattern.compile("(?i)muster[._](peers|role|node[._]advertise|(discovery|bootstrap)[._].*)");
+
+    private LaunchDefaults() {}
+
+    /** Returns the defaults for the way in which this thread is starting the application. */
+    public static Map<String, String> current(Config config) {
+        List<String> names = new ArrayList<>();
+        config.getPropertyNames().forEach(names::add);
+        return of(
+                TestRunners.quarkusMode(),
+                TestRunners.active(),
+                names,
+                Objects.toString(config.getConfigValue(PRESET).getValue(), ""));
+    }
+
+    static Map<String, String> of(String quarkusMode, boolean test, Collection<String> names, String preset) {
+        boolean development = quarkusMode.equals("DEVELOPMENT");
+        boolean single = names.stream().noneMatch(TOPOLOGY.asMatchPredicate());
+        Map<String, String> defaults = new HashMap<>();
+        if (test || (development && single)) {
+            defaults.put(PRESET, test ? "testing" : "development");
+        }
+        if ((test || development) && single) {
+            defaults.put(ClusterKeys.NODE_PORT.name(), "0");
+        }
+        if (quarkusMode.equals("TEST") && preset.matches("(?i)\\W*dev.*")) {
+            // The tests would otherwise share the directory of the development node.
+            defaults.put(StorageKeys.DATA_DIR.name(), ConfigKeys.MEMORY);
+        }
+        if (development) {
+            // A request waits for the live reload, which waits for the running activities.
+            defaults.put("muster.shutdown.grace", "1s");
+        }
+        return defaults;
+    }
+}
