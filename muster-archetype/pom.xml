@@ -57,6 +57,13 @@
           <include>find-jdk.sh</include>
         </includes>
       </resource>
+      <resource>
+        <directory>../config/cluster</directory>
+        <targetPath>archetype-resources</targetPath>
+        <includes>
+          <include>LocalCluster.java</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -35,3 +35,33 @@ jobs:
           path: |
             muster-*/target/*-reports
             target/deep
+
+  # The README's test command, and a local cluster of the example.
+  development:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-2025, macos-15]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: mvn --batch-mode verify
+      - run: >-
+          java config/cluster/LocalCluster.java muster-helidon-example/cluster.properties start &&
+          curl --fail -X POST "http://127.0.0.1:8081/counters/visits/add?delta=1" &&
+          java config/cluster/LocalCluster.java muster-helidon-example/cluster.properties stop
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports-${{ matrix.system }}
+          path: |
+            muster-*/target/*-reports
+            muster-helidon-example/target/cluster/*.log

@@ -21,13 +21,18 @@
       <directory/>
       <includes>
         <include>README.md</include>
-        <include>cluster.sh</include>
+        <include>cluster.properties</include>
         <include>__dot__gitignore</include>
       </includes>
     </fileSet>
+    <!-- Filtering would give these files the line ends of the generating system. -->
     <fileSet>
       <directory/>
       <includes>
+        <include>LocalCluster.java</include>
+        <include>cluster.cmd</include>
+        <include>cluster.sh</include>
+        <include>cluster.txt</include>
         <include>find-jdk.sh</include>
       </includes>
     </fileSet>

@@ -82,14 +82,13 @@ class ArchetypeIT {
                 new NodeClient(base + 3, TIMEOUT).get("/stock/A1").code());
     }
 
-    /** Each reload starts a new node in the same process, on the same port and data directory. */
+    /** Each reload starts a new node in the same process, on the same data directory and without any key of Muster. */
     @Test
     void quarkusDevModeKeepsItsStateAcrossReloads() throws Exception {
         Path project = generate("quarkus", "reload");
         Path resource = project.resolve("src/main/java/shop/StockResource.java");
         String source = Files.readString(resource);
-        try (FreePort http = FreePort.lease();
-                FreePort cluster = FreePort.lease()) {
+        try (FreePort http = FreePort.lease()) {
             Process dev = start(
                     project,
                     "sh",
@@ -99,8 +98,7 @@ class ArchetypeIT {
                     "-Ddebug=false",
                     "-Dquarkus.console.enabled=false",
                     "-Dquarkus.http.host=127.0.0.1",
-                    "-Dquarkus.http.port=" + http.number(),
-                    "-Dmuster.node.port=" + cluster.number());
+                    "-Dquarkus.http.port=" + http.number());
             try {
                 NodeClient client = new NodeClient(http.number(), TIMEOUT);
                 Await.until("readiness; see " + project, TIMEOUT, () -> {
@@ -108,6 +106,8 @@ class ArchetypeIT {
                     return client.get("/q/health/ready").ok();
                 });
                 assertEquals("5\n", receive(client).body());
+                String log = Files.readString(project.resolve("output.log"));
+                assertTrue(log.contains("http://127.0.0.1:" + http.number() + "/muster/ui#token="), log);
                 for (int reload = 1; reload <= 2; reload++) {
                     Files.writeString(resource, source.replace("\\n", " after reload " + reload));
                     String expected = 5 * reload + " after reload " + reload;

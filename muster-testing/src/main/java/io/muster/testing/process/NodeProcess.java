@@ -13,8 +13,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that runs in its own process. The output of all its incarnations goes to one file. A watchdog process holds a
- * pipe to this JVM and kills the node when the pipe closes, so no node outlives the tests.
+ * A node that runs in its own process. The output of all its incarnations goes to one file. A watchdog process kills
+ * the node when this JVM ends. Windows has no signals, so there {@link #stop} kills, and {@link #pause} fails.
  */
 public final class NodeProcess {
     /** The exit code after SIGKILL: 128 plus the signal number. */
@@ -36,11 +34,6 @@ public final class NodeProcess {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
     private static final int TAIL_BYTES = 64 << 10;
     private static final int LINES_MAX = 5;
-    /**
-     * The watchdog processes of the running nodes. A watchdog kills its node when its pipe to this JVM closes. This set
-     * keeps the {@code Process} objects from being garbage collected, so that the pipes stay open.
-     */
-    private static final Set<Process> WATCHES = ConcurrentHashMap.newKeySet();
 
     private final String id;
     private final int httpPort;
@@ -118,15 +111,7 @@ public final class NodeProcess {
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
                     .start();
             process = started;
-            Process watching = new ProcessBuilder("sh", "-c", "read -r unused; kill -9 \"$0\"", pid(started))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            WATCHES.add(watching);
-            var unused = started.onExit().thenRun(() -> {
-                watching.destroyForcibly();
-                WATCHES.remove(watching);
-            });
+            Watchdog.watch(started);
         } catch (IOException e) {
             throw new UncheckedIOException("node " + id + " cannot be started with " + command, e);
         }

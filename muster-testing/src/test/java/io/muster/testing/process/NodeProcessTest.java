@@ -13,14 +13,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests process control, with a shell in place of a node. */
+/** Tests process control, with a small program in place of a node. */
 @Tag("slow")
 class NodeProcessTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
@@ -32,27 +37,56 @@ class NodeProcessTest {
 
     private static NodeProcess node(Path directory, String script) {
         return new NodeProcess(
-                "n1", 1, 2, directory.resolve("n1"), directory.resolve("n1.log"), List.of("sh", "-c", script));
+                "n1",
+                1,
+                2,
+                directory.resolve("n1"),
+                directory.resolve("n1.log"),
+                List.of(
+                        JAVA,
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        Path.of("target/test-classes").toAbsolutePath().toString(),
+                        Script.class.getName(),
+                        script));
+    }
+
+    /** Performs the steps that its argument lists. */
+    static final class Script {
+        public static void main(String[] arguments) {
+            for (String step : arguments[0].split(",", -1)) {
+                switch (step) {
+                    case "pid" ->
+                        System.out.print("pid " + ProcessHandle.current().pid() + "\n");
+                    case "noise" -> System.out.print("noise\n".repeat(20_000));
+                    case "ignore-term" ->
+                        Runtime.getRuntime().addShutdownHook(new Thread(() -> new CompletableFuture<>().join()));
+                    default -> new CompletableFuture<>().join();
+                }
+                System.out.flush();
+            }
+        }
     }
 
     @Test
     void aKilledNodeProcessExitsAndCanBeRestarted() {
-        NodeProcess node = node("exec sleep 1000");
+        NodeProcess node = node("wait");
         assertFalse(node.alive());
         node.start();
         assertTrue(node.alive());
         assertThrows(IllegalStateException.class, node::start);
         node.kill();
         assertFalse(node.alive());
-        assertEquals(OptionalInt.of(NodeProcess.KILLED), node.exitCode());
+        assertEquals(OptionalInt.of(OS.WINDOWS.isCurrentOs() ? 1 : NodeProcess.KILLED), node.exitCode());
         node.start();
         assertTrue(node.alive());
         node.kill();
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void aPausedNodeProcessCanBeResumedOrKilled() {
-        NodeProcess node = node("exec sleep 1000");
+        NodeProcess node = node("wait");
         node.start();
         assertFalse(node.paused());
         node.pause();
@@ -65,52 +99,52 @@ class NodeProcessTest {
     }
 
     @Test
+    @DisabledOnOs(OS.WINDOWS)
     void stopReportsWhetherTheProcessExitedOnSigterm() {
-        NodeProcess stubborn = node("trap '' TERM; echo up; while true; do sleep 1; done");
+        NodeProcess stubborn = node("ignore-term,pid,wait");
         stubborn.start();
-        Await.until("the trap is set", TIMEOUT, () -> stubborn.printed().contains("up"));
+        Await.until("the trap is set", TIMEOUT, () -> stubborn.printed().contains("pid"));
         assertFalse(stubborn.stop(Duration.ofMillis(300)));
         stubborn.kill();
-        NodeProcess polite = node("exec sleep 1000");
+        NodeProcess polite = node("wait");
         polite.start();
         assertTrue(polite.stop(TIMEOUT));
     }
 
     @Test
     void processOutputIsAvailableBothForTheLatestRunAndForAllRuns() {
-        NodeProcess node = node("echo life $$");
+        NodeProcess node = node("pid");
         node.start();
         assertTrue(node.ended(TIMEOUT));
         String first = node.printed();
         node.start();
         assertTrue(node.ended(TIMEOUT));
         String second = node.printed();
-        assertTrue(first.startsWith("life ") && second.startsWith("life "), first + second);
+        assertTrue(first.startsWith("pid ") && second.startsWith("pid "), first + second);
         assertEquals(first + second, node.tail());
         assertEquals(OptionalInt.of(0), node.exitCode());
     }
 
     @Test
     void searchingTheProcessOutputFindsALineAmongThousandsOfOthers() {
-        String noise = "yes noise | head -n 20000; ";
-        NodeProcess node = node(noise + "echo life $$; " + noise);
+        NodeProcess node = node("noise,pid,noise");
         node.start();
         assertTrue(node.ended(TIMEOUT));
-        String first = node.firstLine("life").orElseThrow();
+        String first = node.firstLine("pid").orElseThrow();
         long between = node.printedBytes();
-        assertEquals(Optional.empty(), node.firstLine("life", between));
+        assertEquals(Optional.empty(), node.firstLine("pid", between));
         node.start();
         assertTrue(node.ended(TIMEOUT));
-        String second = node.firstLine("life", between).orElseThrow();
+        String second = node.firstLine("pid", between).orElseThrow();
         assertNotEquals(first, second);
-        assertEquals(Optional.of(second), node.firstLine("life"));
-        assertEquals(Optional.of(first), node.firstLine("life", 0));
+        assertEquals(Optional.of(second), node.firstLine("pid"));
+        assertEquals(Optional.of(first), node.firstLine("pid", 0));
     }
 
     /** Runs in a separate JVM: starts a node, prints its pid and exits without stopping it. */
     static final class Starter {
         public static void main(String[] arguments) {
-            NodeProcess node = node(Path.of(arguments[0]), "echo pid $$; exec sleep 1000");
+            NodeProcess node = node(Path.of(arguments[0]), "pid,wait");
             node.start();
             Await.until(
                     "the node has told its pid", TIMEOUT, () -> node.printed().endsWith("\n"));
@@ -123,7 +157,7 @@ class NodeProcessTest {
     @Test
     void noNodeOutlivesTheJvmThatStartedIt() throws IOException {
         Process starter = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        JAVA,
                         "-cp",
                         System.getProperty("java.class.path"),
                         Starter.class.getName(),
