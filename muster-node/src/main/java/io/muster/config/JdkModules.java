@@ -1,6 +1,6 @@
 package io.muster.config;
 
-import io.muster.DeploymentRejectedException;
+import io.muster.ServiceException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,16 +14,19 @@ public final class JdkModules {
     }
 
     /**
-     * Throws {@link DeploymentRejectedException} unless all modules are present.
+     * Throws {@link ServiceException} unless all modules are present.
      *
      * @param user what needs them
      */
     public static void require(String user, String... modules) {
         List<String> missing = Stream.of(modules).filter(module -> !has(module)).toList();
         if (!missing.isEmpty()) {
-            throw new DeploymentRejectedException(List.of("MUSTER-1513 " + user + " needs "
-                    + String.join(" and ", missing) + " of the JDK. Pass '--add-modules " + String.join(",", missing)
-                    + "' to jlink, or on the module path to java"));
+            throw new ServiceException(
+                    "MUSTER-1513",
+                    ServiceException.Reason.MISUSE,
+                    user + " needs " + String.join(" and ", missing)
+                            + " of the JDK. Require it in module-info.java, or pass '--add-modules "
+                            + String.join(",", missing) + "' to jlink or java");
         }
     }
 }
