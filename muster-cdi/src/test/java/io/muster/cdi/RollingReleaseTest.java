@@ -117,7 +117,9 @@ class RollingReleaseTest {
                         "muster.data.dir",
                         directory.resolve(id).toString(),
                         "muster.write.timeout",
-                        "3s"),
+                        "3s",
+                        "muster.release",
+                        "off"),
                 version);
         nodes.add(node, started);
         return started;

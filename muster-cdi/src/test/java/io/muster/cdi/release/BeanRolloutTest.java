@@ -169,7 +169,8 @@ class BeanRolloutTest {
 
         cluster.deploy(3, First.Bank.class);
         cluster.deploy(2, First.Bank.class);
-        assertTrue(cluster.status(2).warning().contains("member 'n1' runs without the key"));
+        cluster.await(
+                2, () -> String.valueOf(cluster.status(2).warning()).contains("member 'n1' runs without the key"));
         assertNull(cluster.release(2).active());
         cluster.deploy(1, First.Bank.class);
 

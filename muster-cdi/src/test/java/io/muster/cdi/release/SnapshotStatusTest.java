@@ -71,7 +71,7 @@ class SnapshotStatusTest {
     @Test
     void aFieldIsNamedBeforeTheNextSnapshotOrByIt() {
         try (BeanCluster cluster = new BeanCluster(directory, 1)) {
-            cluster.properties.clear();
+            cluster.properties.put("muster.release", "off");
             cluster.startAll(Customers.class);
             Customers customers = cluster.on(1, Customers.class);
             customers.add(1);

@@ -198,7 +198,7 @@ class SnapshotTurnTest {
     private void takeTurns(int nodes, boolean releases) throws InterruptedException {
         try (BeanCluster cluster = new BeanCluster(directory, nodes)) {
             if (!releases) {
-                cluster.properties.clear();
+                cluster.properties.put("muster.release", "off");
             }
             try {
                 start(cluster, 60);
@@ -232,7 +232,7 @@ class SnapshotTurnTest {
     void anOperatorsSnapshotAndABackupOfTheLeaderTakeATurn() throws Exception {
         try (BeanCluster cluster = new BeanCluster(directory, 3)) {
             try {
-                cluster.properties.clear();
+                cluster.properties.put("muster.release", "off");
                 start(cluster, 100_000);
                 for (boolean backup : List.of(false, true)) {
                     deposit(cluster, 1, 1);
@@ -264,7 +264,7 @@ class SnapshotTurnTest {
     void aReadWaitsForANewLeaderAndNotForTheSnapshot() throws Exception {
         try (BeanCluster cluster = new BeanCluster(directory, 2)) {
             try {
-                cluster.properties.clear();
+                cluster.properties.put("muster.release", "off");
                 start(cluster, 20);
                 deposit(cluster, 1, 20);
                 Saving saving = nextSnapshot();
@@ -289,7 +289,7 @@ class SnapshotTurnTest {
     void aGrowingLogEndsTheWaitForATurn() throws InterruptedException {
         try (BeanCluster cluster = new BeanCluster(directory, 3)) {
             try {
-                cluster.properties.clear();
+                cluster.properties.put("muster.release", "off");
                 cluster.properties.put("muster.snapshot.bytes", "64KiB");
                 start(cluster, 100_000);
                 cluster.on(1, Accounts.class).pad(new byte[64 << 10]);
@@ -307,7 +307,7 @@ class SnapshotTurnTest {
     private void duringTheTurnOfNode1(Consumer<Accounts> calls) throws Exception {
         try (BeanCluster cluster = new BeanCluster(directory, 2)) {
             try {
-                cluster.properties.clear();
+                cluster.properties.put("muster.release", "off");
                 start(cluster, 20);
                 deposit(cluster, 1, 1);
                 CompletableFuture<Void> asked = CompletableFuture.runAsync(

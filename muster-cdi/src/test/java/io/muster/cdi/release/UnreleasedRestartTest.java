@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node without {@code muster.release} that is started again with other beans. */
+/** One node without releases that is started again with other beans. */
 @Tag("deep")
 class UnreleasedRestartTest {
     private static final String REPLAYED = "muster_replayed_write{group=\"default\",write=\"Bank.deposit\"}";
@@ -58,7 +58,7 @@ class UnreleasedRestartTest {
     @BeforeEach
     void start() {
         cluster = new BeanCluster(directory, 1);
-        cluster.properties.clear();
+        cluster.properties.put("muster.release", "off");
         cluster.startAll(First.Bank.class);
     }
 
@@ -148,7 +148,7 @@ class UnreleasedRestartTest {
         }
         cluster.await(1, () -> !warning().contains("MUSTER-0622"));
         try (BeanCluster restored = new BeanCluster(directory.resolve("restored"), 1)) {
-            restored.properties.clear();
+            restored.properties.put("muster.release", "off");
             restored.properties.put("muster.restore.from", copy.toString());
             restored.startAll(First.Bank.class);
             assertEquals(

@@ -72,7 +72,7 @@ class UnreleasedRolloutTest {
     @BeforeEach
     void start() {
         cluster = new BeanCluster(directory, 3);
-        cluster.properties.clear();
+        cluster.properties.put("muster.release", "off");
         cluster.startAll(First.Bank.class);
     }
 
