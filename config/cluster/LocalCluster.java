@@ -287,6 +287,9 @@ public final class LocalCluster {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
+                // The optimizing compiler takes a third of the processor time of a start, and the nodes share the
+                // cores.
+                "-XX:TieredStopAtLevel=1",
                 "-javaagent:" + project.relativize(writeAgent(name)) + "="
                         + data.resolve(name + ".lock").toUri(),
                 "-D" + setting("http") + ".host=" + HOST,

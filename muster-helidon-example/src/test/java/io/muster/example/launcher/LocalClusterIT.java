@@ -17,7 +17,7 @@ class LocalClusterIT {
         Launcher launcher = new Launcher(
                 directory,
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()),
-                Map.of("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"));
+                Map.of());
         Launcher.Run cluster = launcher.run("2");
         try {
             String printed = cluster.await("Press Ctrl-C");

@@ -65,6 +65,8 @@ public final class ManagementApi {
             "text/markdown");
 
     private final Map<String, Route> routes = new TreeMap<>();
+    private final List<Route> all = new ArrayList<>();
+    private final Services services;
     private final MusterNode node;
     private final Access access;
     private final EventLog events;
@@ -92,6 +94,7 @@ public final class ManagementApi {
     }
 
     private ManagementApi(Services services, List<Setting> settings) {
+        this.services = services;
         node = services.node();
         Instant started = node.host().clock().instant();
         access = new Access(node);
@@ -105,14 +108,10 @@ public final class ManagementApi {
         listener = node.listen(event -> log.add(event.getClass().getSimpleName(), Json.fields((Record) event)));
 
         trend = new WorkTrend(services);
-        List<Route> all = new ArrayList<>();
         if (!node.config().client()) {
             trend.start();
             all.add(Route.list(Operation.WORK, WorkTrend.Sample.class, in -> trend.samples()));
             all.addAll(new ClusterRoutes(services, started).routes());
-            all.addAll(new ServiceRoutes(services).routes());
-            all.addAll(new InspectionRoutes(services).routes());
-            all.addAll(new BeanRoutes(node).routes());
             ProblemMonitor problems = services.unwrap(ProblemMonitor.class);
             problems.add(access);
             all.add(Route.list(Operation.PROBLEMS, Problem.class, in -> problems.view().problems().stream()
@@ -128,7 +127,19 @@ public final class ManagementApi {
             return log.stream(resumed.isEmpty() ? in.text("after") : resumed, EventLog.filter(in.text("type")));
         }));
         all.add(Route.of(Operation.OPENAPI, Map.class, in -> OpenApi.describe(all)));
-        all.forEach(route -> routes.put(route.declared().path(), route));
+    }
+
+    /** Most routes are created for the first request, because loading their classes would slow down every start. */
+    private synchronized Map<String, Route> routes() {
+        if (routes.isEmpty()) {
+            if (!node.config().client()) {
+                all.addAll(new ServiceRoutes(services).routes());
+                all.addAll(new InspectionRoutes(services).routes());
+                all.addAll(new BeanRoutes(node).routes());
+            }
+            all.forEach(route -> routes.put(route.declared().path(), route));
+        }
+        return routes;
     }
 
     private static List<Setting> settings(MusterConfig config, Function<String, Optional<Setting>> configured) {
@@ -240,7 +251,7 @@ public final class ManagementApi {
     }
 
     private Route route(ApiRequest request) {
-        Route route = routes.get(request.route());
+        Route route = routes().get(request.route());
         if (route == null && node.config().client()) {
             throw new ServiceException(
                     "MUSTER-0996",
