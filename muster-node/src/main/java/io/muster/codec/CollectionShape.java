@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a collection as an array of its elements. */
@@ -107,10 +108,11 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
     @SuppressWarnings("NullAway") // the target was made for elements of this type, null among them if it allows null
     private Collection<Object> fill(Unpacker in, Collection<Object> target) {
         int count = in.array();
+        boolean hasClassKeys = target instanceof Set && Singletons.canOccurIn(inner);
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
             Object element = in.value(inner, null);
-            target.add(element);
+            target.add(hasClassKeys ? Singletons.distinctKey(element, (Set<Object>) target) : element);
             if (read != null) {
                 read.add(element);
             }

@@ -117,10 +117,12 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
     @SuppressWarnings("NullAway") // the target was made for keys and values of these types
     private Map<Object, Object> fill(Unpacker in, Map<Object, Object> target) {
         int count = in.map();
+        boolean hasClassKeys = Singletons.canOccurIn(key);
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
             Object entryKey = in.value(key, null);
-            target.put(entryKey, in.value(inner, null));
+            target.put(
+                    hasClassKeys ? Singletons.distinctKey(entryKey, target.keySet()) : entryKey, in.value(inner, null));
             if (read != null) {
                 read.add(entryKey);
             }

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -63,17 +64,22 @@ final class ObjectShape implements Shape<Object> {
         return members;
     }
 
+    /**
+     * Returns an instance with the initial values. It is the singleton if there is one, so only {@link #set} may change
+     * it.
+     */
     Object make() {
-        return factory.make();
+        Object only = singleton();
+        return only != null ? only : factory.make();
     }
 
     private Sample sample() {
         Sample known = sample;
         if (known == null) {
-            Object instance = factory.make();
+            Object instance = make();
             Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
             List<Object> shared = new ArrayList<>();
-            for (Object each : List.of(instance, factory.make())) {
+            for (Object each : List.of(instance, make())) {
                 for (int i = 0; i < members.count(); i++) {
                     Object value = members.member(i).getter().get(each);
                     if ((value instanceof Collection || value instanceof Map) && !seen.add(value)) {
@@ -133,7 +139,7 @@ final class ObjectShape implements Shape<Object> {
         long position = in.position();
         Object made;
         try {
-            made = factory.make();
+            made = make();
         } catch (RuntimeException e) {
             throw new MalformedValueException(
                     position, "cannot instantiate " + type.getSimpleName() + ": " + e, e, true);
@@ -141,13 +147,19 @@ final class ObjectShape implements Shape<Object> {
         return set(made, members.read(in, made));
     }
 
-    /**
-     * Returns the singleton, or else assigns the decoded {@code values} to the new instance {@code made} and returns
-     * that.
-     */
+    /** Returns an instance with the decoded {@code values}, given the result of {@link #make}. */
+    @SuppressWarnings("ReferenceEquality") // identity is what defines a singleton
     Object set(Object made, @Nullable Object[] values) {
-        Object only = singleton();
-        return only != null ? only : members.set(made, values);
+        if (made != singleton()) {
+            return members.set(made, values);
+        }
+        for (int i = 0; i < values.length; i++) {
+            // A loop in an initializer, or reflection, can make further instances.
+            if (!Objects.equals(values[i], members.member(i).getter().get(made))) {
+                return members.set(factory.make(), values);
+            }
+        }
+        return made;
     }
 
     /** Returns the only instance of the class, or null if there can be others or if its content can change. */
@@ -161,9 +173,10 @@ final class ObjectShape implements Shape<Object> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a singleton must never be assigned
     public boolean move(Object value, Object kept) {
-        if (kept.getClass() != type) {
-            return false;
+        if (kept.getClass() != type || kept == singleton()) {
+            return value == kept;
         }
         members.copy(value, kept);
         return true;

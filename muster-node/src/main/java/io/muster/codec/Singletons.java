@@ -9,6 +9,7 @@ import java.lang.reflect.Modifier;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +18,36 @@ import org.jspecify.annotations.Nullable;
  * code compares it by identity.
  */
 final class Singletons {
+    private static final ClassValue<Optional<Object>> INSTANCES = new ClassValue<>() {
+        @Override
+        protected Optional<Object> computeValue(Class<?> type) {
+            return Optional.ofNullable(find(type));
+        }
+    };
+
     private Singletons() {}
+
+    /**
+     * Returns a decoded key, or a copy of it if it is a singleton that the keys have already. An earlier release has
+     * given each write its own copy, and may have stored several of them as keys.
+     */
+    @SuppressWarnings("ReferenceEquality") // identity is what defines a singleton
+    static @Nullable Object distinctKey(@Nullable Object key, Set<Object> keys) {
+        if (key == null || of(key.getClass()) != key || !keys.contains(key)) {
+            return key;
+        }
+        return Access.factory(key.getClass().getDeclaredConstructors()[0]).make();
+    }
 
     /**
      * Returns the instance of a singleton class, or null for any other class. A singleton class has one constructor,
      * which is private and has no parameters. Only static initializers call it, and one constant holds an instance.
      */
-    @SuppressWarnings("IdentityHashMapUsage") // used only as a set
     static @Nullable Object of(Class<?> type) {
+        return INSTANCES.get(type).orElse(null);
+    }
+
+    private static @Nullable Object find(Class<?> type) {
         Constructor<?>[] constructors = type.getDeclaredConstructors();
         if (constructors.length != 1
                 || constructors[0].getParameterCount() > 0
@@ -48,6 +71,11 @@ final class Singletons {
             return null;
         }
         return instances.size() == 1 ? instances.iterator().next() : null;
+    }
+
+    /** Returns whether the values of a shape may be singletons. */
+    static boolean canOccurIn(Shape<?> shape) {
+        return shape instanceof SumShape || Subclasses.extensible(shape) != null;
     }
 
     private static boolean constructs(List<ClassFile.Use> uses, Class<?> type) {

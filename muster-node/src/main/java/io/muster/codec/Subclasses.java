@@ -60,6 +60,10 @@ final class Subclasses {
      * @throws NotEncodableException if it cannot be stored
      */
     synchronized Shape<Object> of(Class<?> type) {
+        return shape(type, true);
+    }
+
+    private synchronized Shape<Object> shape(Class<?> type, boolean storing) {
         Shape<Object> shape = known.get(type);
         if (shape != null) {
             return shape;
@@ -76,7 +80,9 @@ final class Subclasses {
             throw CodecProblem.exception(problems);
         }
         shape = codecs().<Object>of(type, "").shape();
-        BlankInstances.requireModule(shape);
+        if (storing) {
+            BlankInstances.requireModule(shape);
+        }
         known.put(type, shape);
         return shape;
     }
@@ -94,7 +100,7 @@ final class Subclasses {
                     + " instances with @Migrate before you remove or rename it");
         }
         restored = true;
-        return of(type);
+        return shape(type, false);
     }
 
     /** Returns the subclasses that a snapshot has stored or restored. */

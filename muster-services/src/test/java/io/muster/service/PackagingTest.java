@@ -46,8 +46,7 @@ class PackagingTest {
 
         @Override
         public Integer apply(String name, ApplyContext context) {
-            batches.computeIfAbsent(name, any -> new Batch(1)).left--;
-            return batches.size();
+            return batches.size() + batches.computeIfAbsent(name, any -> new Batch(1)).left--;
         }
 
         public static void main(String[] arguments) {

@@ -4,7 +4,6 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.routing.CallMeters;
 import io.muster.cdi.health.GroupChecks;
 import io.muster.cdi.metrics.AnnotatedMeters;
-import io.muster.cdi.metrics.TelemetryExport;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.ArrayList;
@@ -48,7 +47,7 @@ final class OptionalBeans {
 
     /** Returns the bean classes whose API is on the class path. */
     static List<Class<?>> present() {
-        List<Class<?>> present = new ArrayList<>(List.of(TelemetryExport.class));
+        List<Class<?>> present = new ArrayList<>();
         BY_API.forEach((api, beans) -> {
             if (isPresent(api)) {
                 for (String bean : beans) {

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.muster.cdi.Cluster;
-import io.muster.spi.Tracer;
+import io.muster.status.LatencySource;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -31,7 +31,6 @@ public class MicrometerBinding {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final Cluster cluster;
-    private final TelemetryExport export;
     private final Instance<MeterRegistry> registries;
     private final Map<String, DistributionSummary> histograms = new ConcurrentHashMap<>();
     private @Nullable MetricMirror mirror;
@@ -40,14 +39,12 @@ public class MicrometerBinding {
     @SuppressWarnings("NullAway") // no method of theirs uses it
     protected MicrometerBinding() {
         this.cluster = null;
-        this.export = null;
         this.registries = null;
     }
 
     @Inject
-    MicrometerBinding(Cluster cluster, TelemetryExport export, Instance<MeterRegistry> registries) {
+    MicrometerBinding(Cluster cluster, Instance<MeterRegistry> registries) {
         this.cluster = cluster;
-        this.export = export;
         this.registries = registries;
     }
 
@@ -63,14 +60,18 @@ public class MicrometerBinding {
                     cluster,
                     (name, value) -> name.isOfHistogram() ? addHistogram(registry, name) : add(registry, name, value));
             mirror.refresh();
-            export.add(cluster.telemetry(), Tracer.NONE, (name, micros) -> {
-                DistributionSummary histogram = histograms.get(name);
-                if (histogram != null) {
-                    histogram.record((double) micros);
-                }
-            });
+            if (cluster.telemetry() instanceof LatencySource source) {
+                source.observeLatencies(this::record);
+            }
         } catch (RuntimeException | LinkageError e) {
             LOG.log(Level.WARNING, "cannot publish all metrics through Micrometer", e);
+        }
+    }
+
+    private void record(String name, long micros) {
+        DistributionSummary histogram = histograms.get(name);
+        if (histogram != null) {
+            histogram.record((double) micros);
         }
     }
 

@@ -40,7 +40,6 @@ public class OpenTelemetryBinding {
     private static final Logger LOG = System.getLogger("io.muster.cdi");
 
     private final Cluster cluster;
-    private final TelemetryExport export;
     private final Instance<OpenTelemetry> libraries;
     private final Map<String, ObservableLongMeasurement> instruments = new HashMap<>();
     private final Map<String, LongHistogram> histograms = new ConcurrentHashMap<>();
@@ -52,14 +51,12 @@ public class OpenTelemetryBinding {
     @SuppressWarnings("NullAway") // no method of theirs uses it
     protected OpenTelemetryBinding() {
         this.cluster = null;
-        this.export = null;
         this.libraries = null;
     }
 
     @Inject
-    OpenTelemetryBinding(Cluster cluster, TelemetryExport export, Instance<OpenTelemetry> libraries) {
+    OpenTelemetryBinding(Cluster cluster, Instance<OpenTelemetry> libraries) {
         this.cluster = cluster;
-        this.export = export;
         this.libraries = libraries;
     }
 
@@ -73,7 +70,7 @@ public class OpenTelemetryBinding {
             OpenTelemetry library = libraries.get();
             Meter meter = library.getMeter(SCOPE);
             Telemetry telemetry = cluster.telemetry();
-            export.add(telemetry, new OpenTelemetryTracer(library), (name, micros) -> histograms
+            telemetry.export(new OpenTelemetryTracer(library), (name, micros) -> histograms
                     .computeIfAbsent(name, absent -> histogram(meter, name, telemetry.buckets()))
                     .record(micros));
             follow(meter);

@@ -11,6 +11,7 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import io.muster.spi.Tracer;
 import io.muster.testing.process.Await;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -64,7 +65,13 @@ class MicrometerBindingTest {
                 missing.removeAll(names(registry.scrape().lines()));
                 return missing.isEmpty();
             });
+            // The application's own exporter takes nothing away.
+            container.get(Cluster.class).telemetry().export(Tracer.NONE, (name, micros) -> {});
+            long before =
+                    registry.get("muster_commit_latency_microseconds").summary().count();
             container.get(Visits.class).add();
+            assertTrue(
+                    registry.get("muster_commit_latency_microseconds").summary().count() > before);
             System.gc();
             String page = registry.scrape();
             assertTrue(page.matches("(?s).*muster_commit_latency_microseconds_bucket\\{le=\"\\+Inf\"} [1-9].*"), page);

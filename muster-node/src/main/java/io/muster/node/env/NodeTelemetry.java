@@ -9,6 +9,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
+import io.muster.status.LatencySource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
-public final class NodeTelemetry implements Telemetry, KeySizes {
+public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource {
     private volatile KeySizes keySizes = group -> 0;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -51,6 +52,8 @@ public final class NodeTelemetry implements Telemetry, KeySizes {
     private final long sampleEvery;
     private volatile Tracer spans = Tracer.NONE;
     private volatile ObjLongConsumer<String> latencies = (name, micros) -> {};
+
+    private volatile ObjLongConsumer<String> observer = (name, micros) -> {};
 
     NodeTelemetry(String node, long sampleEvery) {
         this.node = node;
@@ -136,8 +139,14 @@ public final class NodeTelemetry implements Telemetry, KeySizes {
         latencies = newLatencies;
     }
 
+    @Override
+    public void observeLatencies(ObjLongConsumer<String> newObserver) {
+        observer = newObserver;
+    }
+
     private void sample(String histogram, long micros) {
         try {
+            observer.accept(histogram, micros);
             latencies.accept(histogram, micros);
         } catch (Throwable e) {
             warn(e);

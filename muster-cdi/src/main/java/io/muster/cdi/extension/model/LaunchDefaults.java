@@ -1,6 +1,5 @@
 package io.muster.cdi.extension.model;
 
-import io.muster.ConfigKeys;
 import io.muster.config.ClusterKeys;
 import io.muster.config.StorageKeys;
 import java.util.ArrayList;
@@ -40,12 +39,13 @@ public final class LaunchDefaults {
         if (test || (development && single)) {
             defaults.put(PRESET, test ? "testing" : "development");
         }
-        if ((test || development) && single) {
+        boolean unsetOrDevelopment = preset.isEmpty() || preset.matches("(?i)\\W*dev.*");
+        if ((development || quarkusMode.equals("TEST")) && single && unsetOrDevelopment) {
             defaults.put(ClusterKeys.NODE_PORT.name(), "0");
         }
-        if (quarkusMode.equals("TEST") && preset.matches("(?i)\\W*dev.*")) {
+        if (quarkusMode.equals("TEST") && !preset.isEmpty() && unsetOrDevelopment) {
             // The tests would otherwise share the directory of the development node.
-            defaults.put(StorageKeys.DATA_DIR.name(), ConfigKeys.MEMORY);
+            defaults.put(StorageKeys.DATA_DIR.name(), "./data/muster-test");
         }
         if (development) {
             // A request waits for the live reload, which waits for the running activities.

@@ -11,6 +11,7 @@ class LaunchDefaultsTest {
     void productionHasNone() {
         assertEquals(Map.of(), LaunchDefaults.of("NORMAL", false, List.of(), ""));
         assertEquals(Map.of(), LaunchDefaults.of("", false, List.of(), "development"));
+        assertEquals(Map.of("muster.preset", "testing"), LaunchDefaults.of("TEST", true, List.of(), "production"));
     }
 
     @Test
@@ -32,7 +33,7 @@ class LaunchDefaultsTest {
     @Test
     void aTestSharesNeitherPortNorDataWithTheDevelopmentNode() {
         assertEquals(
-                Map.of("muster.preset", "testing", "muster.node.port", "0", "muster.data.dir", "memory:"),
+                Map.of("muster.preset", "testing", "muster.node.port", "0", "muster.data.dir", "./data/muster-test"),
                 LaunchDefaults.of("TEST", true, List.of("muster.preset"), "development"));
     }
 }

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** The classes have the form that Kotlin gives an {@code object}, and the usual forms of Java. */
-class SingletonsTest {
+class SingletonValuesTest {
     abstract static sealed class Payment {
         final int code;
 
@@ -68,6 +71,27 @@ class SingletonsTest {
         private Counter() {}
     }
 
+    static final class Guarded {
+        static final Guarded INSTANCE = new Guarded();
+
+        private Guarded() {
+            if (INSTANCE != null) {
+                throw new IllegalStateException("there is one already");
+            }
+        }
+    }
+
+    static final class Slot {
+        private static final AtomicInteger NEXT = new AtomicInteger();
+        static final List<Slot> ALL = List.of(new Slot(), new Slot());
+        static final Slot FIRST = ALL.getFirst();
+        final int number = NEXT.getAndIncrement();
+
+        private Slot() {}
+    }
+
+    record Counts(Map<Payment, Integer> byPayment, Set<Payment> seen) {}
+
     static class Invoices {
         final List<Payment> payments = new ArrayList<>();
         Payment last = Open.INSTANCE;
@@ -87,6 +111,7 @@ class SingletonsTest {
     @Test
     void argumentsAndResultsKeepTheIdentityOfASingleton() {
         assertSame(Open.INSTANCE, copy(Payment.class, Open.INSTANCE));
+        assertSame(Guarded.INSTANCE, copy(Guarded.class, Guarded.INSTANCE));
         assertSame(Refunded.Holder.INSTANCE, copy(Payment.class, Refunded.Holder.INSTANCE));
     }
 
@@ -111,8 +136,20 @@ class SingletonsTest {
 
     @Test
     void aClassWithOtherInstancesOrChangingContentIsCopied() {
+        assertEquals(1, copy(Slot.class, Slot.ALL.getLast()).number);
+        assertSame(Slot.FIRST, copy(Slot.class, Slot.FIRST));
         assertNotSame(Token.NONE, copy(Token.class, Token.create()));
         assertNotSame(Registry.INSTANCE, copy(Registry.class, Registry.INSTANCE));
         assertNotSame(Counter.INSTANCE, copy(Counter.class, Counter.INSTANCE));
+    }
+
+    @Test
+    void theCopiesThatAnEarlierReleaseHasStoredAsKeysStayApart() throws ReflectiveOperationException {
+        Payment second =
+                (Payment) Access.factory(Open.class.getDeclaredConstructor()).make();
+        Counts restored =
+                copy(Counts.class, new Counts(Map.of(Open.INSTANCE, 1, second, 2), Set.of(Open.INSTANCE, second)));
+        assertEquals(Set.of(1, 2), Set.copyOf(restored.byPayment().values()));
+        assertEquals(2, restored.seen().size());
     }
 }
