@@ -204,7 +204,7 @@ public final class MusterLifecycle {
     }
 
     /** Hands an event to the observers of the application. The node calls this on its own thread, in order. */
-    private static void deliver(ClusterEvent event, BeanManager container, ClassLoader application) {
+    private void deliver(ClusterEvent event, BeanManager container, ClassLoader application) {
         Thread thread = Thread.currentThread();
         ClassLoader outer = thread.getContextClassLoader();
         thread.setContextClassLoader(application);
@@ -215,7 +215,11 @@ public final class MusterLifecycle {
             });
             container.getEvent().select(ClusterEvent.class).fire(event);
         } catch (Throwable e) {
-            LOG.log(Level.WARNING, "an observer of " + event + " failed", e);
+            // The container may be gone before the last events of the stop are delivered.
+            LOG.log(
+                    phase == ClusterStatus.Phase.STOPPED ? Level.DEBUG : Level.WARNING,
+                    "an observer of " + event + " failed",
+                    e);
         } finally {
             thread.setContextClassLoader(outer);
         }
