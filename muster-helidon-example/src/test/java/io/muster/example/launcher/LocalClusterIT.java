@@ -28,8 +28,7 @@ class LocalClusterIT {
             try {
                 client.await("Press Ctrl-C");
                 assertTrue(launcher.http(11).put("/kv/greeting", "hello").ok());
-                assertEquals(
-                        "hello", launcher.http(2).get("/kv/greeting").body().strip());
+                assertEquals("hello", launcher.http(2).get("/kv/greeting").field("value"));
             } finally {
                 client.process().destroy();
             }

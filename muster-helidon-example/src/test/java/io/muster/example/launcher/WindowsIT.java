@@ -168,8 +168,7 @@ class WindowsIT {
                     .ok());
             assertTrue(launcher.run("start").end(0).contains("Starting 1 node"));
             for (int i = 1; i <= 31; i++) {
-                assertEquals(
-                        "v" + i, launcher.http(killed).get("/kv/k" + i).body().strip());
+                assertEquals("v" + i, launcher.http(killed).get("/kv/k" + i).field("value"));
             }
         } finally {
             assertFalse(launcher.run("stop").end(0).contains("is killed"));
