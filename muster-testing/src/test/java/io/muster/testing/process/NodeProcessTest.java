@@ -45,6 +45,7 @@ class NodeProcessTest {
                 List.of(
                         JAVA,
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:-PrintWarnings",
                         "-cp",
                         Path.of("target/test-classes").toAbsolutePath().toString(),
                         Script.class.getName(),
@@ -158,6 +159,7 @@ class NodeProcessTest {
     void noNodeOutlivesTheJvmThatStartedIt() throws IOException {
         Process starter = new ProcessBuilder(
                         JAVA,
+                        "-XX:-PrintWarnings",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Starter.class.getName(),

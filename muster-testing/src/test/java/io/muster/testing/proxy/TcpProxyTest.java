@@ -20,10 +20,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the proxy with plain sockets. */
 @Tag("slow")
 class TcpProxyTest {
+    private static final String NO_RESETS = "under Wine, the peer sees neither a reset nor a refusal";
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private final List<Socket> sockets = new ArrayList<>();
@@ -120,6 +123,7 @@ class TcpProxyTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = NO_RESETS)
     void aConnectionThatLostBytesInOneDirectionIsResetWhenTheFaultEnds() throws IOException {
         Ends ends = connect();
         proxy.forth().vanish();
@@ -135,6 +139,7 @@ class TcpProxyTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = NO_RESETS)
     void aConnectionOpenedWhileTrafficIsDroppedHangsAndIsResetWhenTrafficResumes() throws IOException {
         proxy.back().vanish();
         Socket client = dial();
@@ -170,6 +175,7 @@ class TcpProxyTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = NO_RESETS)
     void aConnectionResetByTheProxyFailsAtBothEndsAndIsCounted() throws IOException {
         Ends ends = connect();
         assertEquals(1, proxy.back().reset());
@@ -191,6 +197,7 @@ class TcpProxyTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = NO_RESETS)
     void cuttingAConnectionMidStreamDeliversOnlyAPrefix() throws IOException {
         Ends ends = connect();
         proxy.forth().cutAfter(3);
@@ -204,6 +211,7 @@ class TcpProxyTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = NO_RESETS)
     void connectionsAreRefusedUntilTheLinkHeals() throws IOException {
         Ends before = connect();
         proxy.forth().refuse();
@@ -217,6 +225,7 @@ class TcpProxyTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = NO_RESETS)
     void theProxyResetsAClientConnectionIfTheTargetIsNotListening() throws IOException {
         server.close();
         Socket client = dial();
