@@ -165,7 +165,13 @@ class ClientContainerTest {
 
     @Test
     void aNewerClientIsRefusedOnlyTheWritesThatTheMembersLack() {
-        try (Container member = member(Ledger.class);
+        // Without releases, only the leader's check keeps such a write out of the log.
+        List.of("auto", "off").forEach(this::callAsANewerClient);
+    }
+
+    private void callAsANewerClient(String release) {
+        try (Container member = Container.with(
+                        Map.of("muster.node.port", "" + port.number(), "muster.release", release), Ledger.class);
                 Container client = client(NewerLedger.class)) {
             NewerLedger ledger = client.get(NewerLedger.class);
             assertEquals(5, ledger.add(5));

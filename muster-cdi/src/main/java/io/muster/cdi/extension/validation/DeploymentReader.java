@@ -72,9 +72,7 @@ public final class DeploymentReader {
      */
     public Optional<Deployment> read(Collection<AnnotatedType<?>> types, Collection<AnnotatedType<?>> bystanders) {
         Set<String> names = names();
-        Map<String, String> defaults = LaunchDefaults.current(source);
-        MusterConfig.Reading reading =
-                MusterConfig.read(key -> Optional.ofNullable(value(key)).orElse(defaults.get(key)), names);
+        MusterConfig.Reading reading = readConfig(names);
         problems.add(reading);
         reading.config().ifPresent(Codecs::configure);
         // An invalid configuration is reported by itself, and must not make every migration an error too.
@@ -131,6 +129,11 @@ public final class DeploymentReader {
             return Optional.empty();
         }
         return reading.config().map(config -> new Deployment(config, beans));
+    }
+
+    private MusterConfig.Reading readConfig(Set<String> names) {
+        Map<String, String> defaults = LaunchDefaults.current(source);
+        return MusterConfig.read(key -> Optional.ofNullable(value(key)).orElse(defaults.get(key)), names);
     }
 
     /**
