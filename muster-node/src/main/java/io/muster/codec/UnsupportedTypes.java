@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.platform.DeferredTypes;
 import java.lang.reflect.Modifier;
 import java.util.Calendar;
 import java.util.Date;

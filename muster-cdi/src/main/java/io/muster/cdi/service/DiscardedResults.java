@@ -1,6 +1,6 @@
 package io.muster.cdi.service;
 
-import io.muster.codec.DeferredTypes;
+import io.muster.platform.DeferredTypes;
 import java.lang.reflect.Method;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

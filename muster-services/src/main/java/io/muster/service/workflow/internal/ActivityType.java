@@ -2,11 +2,11 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
-import io.muster.codec.DeferredTypes;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
 import io.muster.duty.ExponentialBackoff;
+import io.muster.platform.DeferredTypes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.InternalCallers;
 import io.muster.service.internal.Waits;

@@ -1,4 +1,4 @@
-package io.muster.codec;
+package io.muster.platform;
 
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
