@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh [peers [rounds [secs [systems [scenarios]]]]] Muster beside other Raft libraries; writes tables and charts
-#   bench.sh latency [rounds [secs [rate [systems]]]] latency at a fixed rate on all nodes, with snapshots, beside jgroups-raft
+#   bench.sh rate [rounds [secs [systems [loads]]]] the highest rate of independent requests with a p99 under 50 ms; needs Linux and cc
+#   bench.sh latency [rounds [secs [rate [systems]]]] latency at a fixed rate on all nodes, with snapshots, and the causes of its tail
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh pause [rounds [entries [bytes]]] longest calls during snapshots of mutable and of immutable values
@@ -52,6 +53,7 @@ fi
 flags=-Xmx2g
 case "${1:-peers}" in
     peers) program=compare.Comparison ;;
+    rate) program=compare.RateComparison; cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
     latency) program=compare.LatencyComparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     pause) program=PauseBenchmark; flags=-Xmx64m ;;
@@ -84,4 +86,4 @@ java.util.logging.FileHandler.formatter=java.util.logging.SimpleFormatter
 PROPERTIES
 # shellcheck disable=SC2086 # The flags are several words.
 exec "$JAVA_HOME/bin/java" $flags -Djava.util.logging.config.file="$here/target/logging.properties" -Dorg.jboss.logging.provider=jdk \
-    -Dslf4j.internal.verbosity=ERROR -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"
+    -Dbench.delays="$here/target/delays.so" -Dslf4j.internal.verbosity=ERROR -cp "$classpath" "io.muster.bench.$program" "$here/target/bench" "${@:2}"

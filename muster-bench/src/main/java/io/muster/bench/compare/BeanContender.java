@@ -39,6 +39,12 @@ final class BeanContender implements Contender {
             return rows.size();
         }
 
+        /** Returns the count of the group. */
+        @Read
+        public long current() {
+            return count;
+        }
+
         /** Returns this replica's count. */
         @Read(Consistency.LOCAL)
         public long count() {
@@ -87,12 +93,17 @@ final class BeanContender implements Contender {
     }
 
     @Override
+    public void read() {
+        counter.current();
+    }
+
+    @Override
     public CompletableFuture<?> writeAsync(byte[] command) {
         throw new UnsupportedOperationException("the bean is measured with blocking writes");
     }
 
     @Override
     public CompletableFuture<?> readAsync() {
-        throw new UnsupportedOperationException("the bean is measured with blocking writes");
+        throw new UnsupportedOperationException("the bean is measured with blocking reads");
     }
 }

@@ -85,7 +85,7 @@ public final class Comparison {
     /** Starts a cluster and warms it up. It then stays, idle during the turns of the others. */
     private void start(Entrant entrant) throws IOException, InterruptedException {
         ProcessCluster cluster =
-                new ProcessCluster(directory.resolve(entrant.name().toLowerCase(Locale.ROOT)));
+                new ProcessCluster(directory.resolve(entrant.name().toLowerCase(Locale.ROOT)), Map.of());
         clusters.put(entrant, cluster);
         System.out.println("warming up " + entrant.title());
         cluster.start(entrant);

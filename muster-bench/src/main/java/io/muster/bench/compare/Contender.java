@@ -19,9 +19,14 @@ interface Contender {
     /** Starts a linearizable read of the counter. */
     CompletableFuture<?> readAsync() throws Exception;
 
+    /** Returns whether a follower can serve {@link #readAsync}. */
+    default boolean readsOnFollowers() {
+        return true;
+    }
+
     /** Returns the number of snapshots that this node has taken. */
     default long snapshots() {
-        throw new UnsupportedOperationException("this system's snapshots are not counted");
+        return 0;
     }
 
     /** Lets a system that polls use less of the processor while another one is measured. */

@@ -2,6 +2,7 @@ package io.muster.bench.compare;
 
 import com.sun.management.ThreadMXBean;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
@@ -9,12 +10,26 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** The program of one node. It answers each line of its input with one line, and ends with its input. */
 public final class ContenderProcess {
     static final String ANSWER = "= ";
 
-    private ContenderProcess() {}
+    private final Contender node;
+    private final FrontEnd frontEnd;
+    /** The node, or its {@link Forwarder}. */
+    private Contender entrance;
+
+    private @Nullable TailRecording recording;
+
+    private ContenderProcess(Contender node) throws IOException {
+        this.node = node;
+        this.frontEnd = new FrontEnd(node);
+        this.entrance = node;
+    }
 
     /**
      * Runs a node.
@@ -30,11 +45,11 @@ public final class ContenderProcess {
                     Integer.parseInt(args[1]),
                     Arrays.stream(args[2].split(",", -1)).map(Integer::valueOf).toList(),
                     Path.of(args[3]));
-            Contender node = Entrant.valueOf(args[0]).start(setup);
-            FrontEnd frontEnd = new FrontEnd(node);
+            ContenderProcess process =
+                    new ContenderProcess(Entrant.valueOf(args[0]).start(setup));
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                answers.println(ANSWER + answer(node, frontEnd, line.split(" ", -1)));
+                answers.println(ANSWER + process.answer(line.split(" ", -1)));
             }
         } catch (Exception | LinkageError e) {
             e.printStackTrace();
@@ -43,7 +58,7 @@ public final class ContenderProcess {
         Runtime.getRuntime().halt(0);
     }
 
-    private static Object answer(Contender node, FrontEnd frontEnd, String[] words) throws Exception {
+    private Object answer(String[] words) throws Exception {
         return switch (words[0]) {
             case "leads" -> node.leads();
             case "applied" -> node.applied();
@@ -52,13 +67,29 @@ public final class ContenderProcess {
                 yield true;
             }
             case "allocated" -> ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
+            case "compiling" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
             case "snapshots" -> node.snapshots();
             case "arrivals" ->
-                LocalLoad.requests(node, Integer.parseInt(words[1]), Duration.parse(words[2]), Duration.parse(words[3]))
+                new OpenLoop(entrance, Integer.parseInt(words[1]), Duration.parse(words[3]), Duration.parse(words[4]))
+                        .requests(Integer.parseInt(words[2]))
                         .format();
+            case "forward" -> {
+                int port = Integer.parseInt(words[1]);
+                entrance = port == frontEnd.port() ? node : new Forwarder(node, port);
+                yield true;
+            }
+            case "record" -> {
+                recording = new TailRecording();
+                yield true;
+            }
+            case "recorded" -> {
+                Objects.requireNonNull(recording)
+                        .finish(Path.of(String.join(" ", List.of(words).subList(1, words.length))));
+                yield true;
+            }
             case "port" -> frontEnd.port();
             default ->
-                run(node, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))
+                run(entrance, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))
                         .format();
         };
     }

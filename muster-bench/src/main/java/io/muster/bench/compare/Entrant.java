@@ -51,6 +51,11 @@ enum Entrant {
         return this == JGROUPS || this == JRAFT || this == AERON;
     }
 
+    /** Returns whether a follower passes its writes to the leader. If not, it needs a {@link Forwarder}. */
+    boolean forwards() {
+        return this != JRAFT && this != FLOOR;
+    }
+
     /** SOFAJRaft does not forward writes. The bean and the floor are references for small blocking writes. */
     boolean supports(Scenario scenario) {
         return switch (this) {

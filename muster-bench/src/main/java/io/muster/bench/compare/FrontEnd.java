@@ -28,7 +28,7 @@ final class FrontEnd {
 
     FrontEnd(Contender node) throws IOException {
         this.node = node;
-        this.server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        this.server = new ServerSocket(0, NodeSetup.NODES, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().name("front-end").daemon().start(this::accept);
     }
 
@@ -37,14 +37,23 @@ final class FrontEnd {
     }
 
     private void accept() {
-        while (true) {
-            try (Socket socket = server.accept()) {
-                serve(socket);
-            } catch (EOFException clientIsDone) {
-                // The next scenario connects again.
-            } catch (Exception e) {
-                throw new IllegalStateException("the front end failed", e);
+        try {
+            while (true) {
+                Socket socket = server.accept();
+                Thread.ofPlatform().name("front-end-in").daemon().start(() -> serveAndClose(socket));
             }
+        } catch (IOException e) {
+            throw new IllegalStateException("the front end failed", e);
+        }
+    }
+
+    private void serveAndClose(Socket socket) {
+        try (socket) {
+            serve(socket);
+        } catch (EOFException clientIsDone) {
+            // The next scenario connects again.
+        } catch (Exception e) {
+            throw new IllegalStateException("the front end failed", e);
         }
     }
 
@@ -78,7 +87,7 @@ final class FrontEnd {
             while (true) {
                 replies.acquire();
                 int count = 1 + replies.drainPermits();
-                bytes[0] = (byte) (failed.get() ? 1 : 0);
+                bytes[0] = (byte) (failed.getAndSet(false) ? 1 : 0);
                 out.write(bytes, 0, count);
             }
         } catch (InterruptedException | IOException connectionEnded) {

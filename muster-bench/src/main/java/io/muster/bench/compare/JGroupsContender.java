@@ -111,21 +111,12 @@ final class JGroupsContender implements Contender, StateMachine {
 
     @Override
     public void readContentFrom(DataInput in) throws IOException {
-        count.set(in.readLong());
-        rows.clear();
-        for (int left = in.readInt(); left > 0; left--) {
-            rows.put(in.readInt(), in.readUTF());
-        }
+        count.set(SnapshotLoad.read(in, rows));
     }
 
     @Override
     public void writeContentTo(DataOutput out) throws IOException {
-        out.writeLong(count.get());
-        out.writeInt(rows.size());
-        for (Map.Entry<Integer, String> row : rows.entrySet()) {
-            out.writeInt(row.getKey());
-            out.writeUTF(row.getValue());
-        }
+        SnapshotLoad.write(out, count.get(), rows.entrySet());
         snapshots.incrementAndGet();
     }
 

@@ -10,19 +10,39 @@ import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** SOFAJRaft with its default log in RocksDB, {@code sync=true} and no snapshots. */
+/**
+ * SOFAJRaft with its default log in RocksDB and {@code sync=true}. It takes snapshots only for {@link SnapshotLoad}.
+ */
 final class JRaftContender extends StateMachineAdapter implements Contender {
     private static final int BATCH = 256;
+    private static final String FILE = "state";
 
     private final AtomicLong count = new AtomicLong();
+    private final AtomicLong snapshots = new AtomicLong();
+    private final Map<Integer, String> rows = SnapshotLoad.rows();
     private final Node node;
     private volatile boolean leads;
 
@@ -32,6 +52,9 @@ final class JRaftContender extends StateMachineAdapter implements Contender {
         options.setFsm(this);
         options.setLogUri(setup.directory().resolve("log").toString());
         options.setRaftMetaUri(setup.directory().resolve("meta").toString());
+        if (SnapshotLoad.ENABLED) {
+            options.setSnapshotUri(setup.directory().resolve("snapshots").toString());
+        }
         options.setElectionTimeoutMs(3000);
         options.setInitialConf(JRaftUtils.getConfiguration(
                 setup.forAll(i -> NodeSetup.HOST + ":" + setup.ports().get(i))));
@@ -56,13 +79,51 @@ final class JRaftContender extends StateMachineAdapter implements Contender {
     @Override
     public void onApply(Iterator entries) {
         while (entries.hasNext()) {
-            count.incrementAndGet();
+            if (count.incrementAndGet() % SnapshotLoad.INTERVAL == 0 && SnapshotLoad.ENABLED) {
+                node.snapshot(status -> snapshots.addAndGet(status.isOk() ? 1 : 0));
+            }
             Closure done = entries.done();
             if (done != null) {
                 done.run(Status.OK());
             }
             entries.next();
         }
+    }
+
+    /** Captures the rows, and writes them on another thread, as Muster does. */
+    @Override
+    public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+        long saved = count.get();
+        List<Map.Entry<Integer, String>> copy =
+                rows.entrySet().stream().map(Map.Entry::copyOf).toList();
+        Thread.ofPlatform().name("snapshot").start(() -> {
+            try (FileOutputStream file =
+                    new FileOutputStream(Path.of(writer.getPath(), FILE).toFile())) {
+                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file));
+                SnapshotLoad.write(out, saved, copy);
+                out.flush();
+                file.getFD().sync();
+                writer.addFile(FILE);
+                done.run(Status.OK());
+            } catch (IOException e) {
+                done.run(new Status(RaftError.EIO, "%s", e));
+            }
+        });
+    }
+
+    @Override
+    public boolean onSnapshotLoad(SnapshotReader reader) {
+        try (InputStream file = Files.newInputStream(Path.of(reader.getPath(), FILE))) {
+            count.set(SnapshotLoad.read(new DataInputStream(new BufferedInputStream(file)), rows));
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public long snapshots() {
+        return snapshots.get();
     }
 
     @Override

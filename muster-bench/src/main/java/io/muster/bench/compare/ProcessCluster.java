@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.HdrHistogram.Histogram;
 
 /** Three node processes of one system, with empty data directories. */
 final class ProcessCluster implements AutoCloseable {
@@ -34,19 +34,33 @@ final class ProcessCluster implements AutoCloseable {
 
     private static final Duration SETTLE = Duration.ofSeconds(2);
 
+    private static final Duration CLOSED_WARM_UP = Duration.ofSeconds(6);
+
+    /** Three processes that share two slow cores may need this long to compile their hot code. */
+    private static final int WARM_UP_SECONDS_MAX = 120;
+
+    /** The time for which all compilers together may run in a second of a warm cluster. */
+    private static final int COMPILING_MILLIS_MAX = 150;
+
     private final Path directory;
+    private final Map<String, String> environment;
     private final List<FreePort> ports =
             Stream.generate(FreePort::lease).limit(NodeSetup.NODES).toList();
     private final List<Process> processes = new ArrayList<>();
+    private Entrant entrant = Entrant.MUSTER;
     private int leader;
     private long writes;
+    /** The number of failed calls, which may have been applied. */
+    private long uncertain;
 
-    ProcessCluster(Path directory) {
+    ProcessCluster(Path directory, Map<String, String> environment) {
         this.directory = directory;
+        this.environment = environment;
     }
 
     /** Starts the nodes and waits for a leader. */
     void start(Entrant entrant, String... flags) throws IOException, InterruptedException {
+        this.entrant = entrant;
         deleteData();
         for (int i = 0; i < NodeSetup.NODES; i++) {
             Path data = Files.createDirectories(directory.resolve("data").resolve(NodeSetup.id(i)));
@@ -57,20 +71,44 @@ final class ProcessCluster implements AutoCloseable {
             command.addAll(List.of("-cp", entrant.classPath(), ContenderProcess.class.getName()));
             String all = ports.stream().map(port -> "" + port.number()).collect(Collectors.joining(","));
             command.addAll(List.of(entrant.name(), "" + i, all, data.toString()));
-            processes.add(
-                    new ProcessBuilder(command).redirectError(log(i).toFile()).start());
+            ProcessBuilder process = new ProcessBuilder(command).redirectError(log(i).toFile());
+            process.environment().putAll(environment);
+            processes.add(process.start());
         }
         for (int i = 0; i < NodeSetup.NODES; i++) {
             // A node answers once it has started.
             ask(i, "port");
         }
-        findLeader(entrant);
+        findLeader();
         // The first leader of cold processes may not last.
         Thread.sleep(SETTLE);
-        findLeader(entrant);
+        findLeader();
     }
 
-    private void findLeader(Entrant entrant) throws IOException, InterruptedException {
+    /** Starts the nodes with the {@link SnapshotLoad}, and warms them up for {@link #arrivals}. */
+    void startForRequests(Entrant entrant) throws IOException, InterruptedException {
+        start(entrant, "-D" + SnapshotLoad.PROPERTY + "=true");
+        forwardToLeader();
+        // A closed loop makes the code hot sooner, and cannot overload cold processes.
+        for (Scenario.Origin origin : List.of(Scenario.Origin.LEADER, Scenario.Origin.FOLLOWER)) {
+            run(new Scenario(origin, false, 64, 16), Duration.ZERO, CLOSED_WARM_UP);
+        }
+        int quiet = 0;
+        for (int second = 0; second < WARM_UP_SECONDS_MAX && quiet < 4; second++) {
+            long before = sum("compiling");
+            arrivals(10_000, second % 2 * 9, Duration.ZERO, Duration.ofSeconds(1));
+            quiet = sum("compiling") - before < COMPILING_MILLIS_MAX ? quiet + 1 : 0;
+        }
+        System.out.println(entrant.title() + (quiet < 4 ? " is still compiling" : " is warm"));
+    }
+
+    private void forwardToLeader() throws IOException {
+        if (!entrant.forwards()) {
+            askAll("forward " + ask(leader, "port"));
+        }
+    }
+
+    private void findLeader() throws IOException, InterruptedException {
         long deadline = System.nanoTime() + START.toNanos();
         while (!leads(leader)) {
             if (deadline - System.nanoTime() < 0) {
@@ -83,9 +121,7 @@ final class ProcessCluster implements AutoCloseable {
 
     /** Tells the nodes whether another system is being measured. */
     void rest(boolean resting) throws IOException {
-        for (int i = 0; i < NodeSetup.NODES; i++) {
-            ask(i, "rest " + resting);
-        }
+        askAll("rest " + resting);
     }
 
     /** Returns the bytes that the leader's process has allocated so far. */
@@ -112,36 +148,67 @@ final class ProcessCluster implements AutoCloseable {
         return sample;
     }
 
-    /** Lets writes arrive at random times on all nodes, and returns their latencies in nanoseconds. */
-    Histogram arrivals(int perSecond, Duration warmUp, Duration length) throws IOException {
-        String request = "arrivals " + perSecond / NodeSetup.NODES + " " + warmUp + " " + length;
-        for (int i = 0; i < NodeSetup.NODES; i++) {
-            send(i, request);
-        }
-        Histogram all = new Histogram(3);
-        for (int i = 0; i < NodeSetup.NODES; i++) {
-            LocalLoad.Arrivals own = LocalLoad.Arrivals.parse(receive(i, request));
-            writes += own.calls();
-            all.add(own.latencies());
+    /** Lets requests arrive at random times on all nodes. An overload may fail them, and may change the leader. */
+    Arrivals arrivals(int perSecond, int readsPerWrite, Duration warmUp, Duration length)
+            throws IOException, InterruptedException {
+        Arrivals all =
+                askAll("arrivals " + perSecond / NodeSetup.NODES + " " + readsPerWrite + " " + warmUp + " " + length)
+                        .stream()
+                        .map(Arrivals::parse)
+                        .reduce(Arrivals::plus)
+                        .orElseThrow();
+        writes += all.writes();
+        uncertain += all.failures();
+        if (!leads(leader)) {
+            findLeader();
+            forwardToLeader();
+            Thread.sleep(SETTLE);
         }
         checkWrites();
         return all;
     }
 
+    /** Starts a {@link TailRecording} on each node. */
+    void startRecordings() throws IOException {
+        askAll("record");
+    }
+
+    /** Ends the recordings, and returns their files. */
+    List<Path> finishRecordings() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            files.add(directory.resolve(NodeSetup.id(i) + ".jfr"));
+            ask(i, "recorded " + files.getLast());
+        }
+        return files;
+    }
+
     /** Returns the number of snapshots that all nodes together have taken so far. */
     long snapshots() throws IOException {
-        long sum = 0;
-        for (int i = 0; i < NodeSetup.NODES; i++) {
-            sum += Long.parseLong(ask(i, "snapshots"));
-        }
-        return sum;
+        return sum("snapshots");
+    }
+
+    private long sum(String request) throws IOException {
+        return askAll(request).stream().mapToLong(Long::parseLong).sum();
     }
 
     private void checkWrites() throws IOException {
         long applied = Long.parseLong(ask(leader, "applied"));
-        if (!leads(leader) || applied != writes) {
+        if (!leads(leader) || applied < writes || applied > writes + uncertain) {
             throw new IOException("the leader changed, or applied " + applied + " of " + writes + " writes");
         }
+    }
+
+    /** Lets all nodes work on a request at once. */
+    private List<String> askAll(String request) throws IOException {
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            send(i, request);
+        }
+        List<String> answers = new ArrayList<>();
+        for (int i = 0; i < NodeSetup.NODES; i++) {
+            answers.add(receive(i, request));
+        }
+        return answers;
     }
 
     private String ask(int node, String request) throws IOException {

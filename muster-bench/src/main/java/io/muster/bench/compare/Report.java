@@ -157,14 +157,6 @@ final class Report {
     }
 
     private static String ratio(Results.Series series) {
-        return series.isEmpty()
-                ? "-"
-                : String.format(
-                        Locale.ROOT,
-                        "%.2f (%.2f to %.2f)%s",
-                        series.median(),
-                        series.values().getFirst(),
-                        series.values().getLast(),
-                        series.values().getFirst() <= 1 && series.values().getLast() >= 1 ? ", level" : "");
+        return series.asRatio();
     }
 }

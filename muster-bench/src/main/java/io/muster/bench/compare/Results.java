@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
@@ -25,6 +26,23 @@ final class Results {
 
         double median() {
             return (values.get((values.size() - 1) / 2) + values.get(values.size() / 2)) / 2;
+        }
+
+        /** Returns the median with the range, each number in the given format. */
+        String summary(String number) {
+            return isEmpty()
+                    ? "-"
+                    : String.format(
+                            Locale.ROOT,
+                            "N (N to N)".replace("N", number),
+                            median(),
+                            values.getFirst(),
+                            values.getLast());
+        }
+
+        /** Returns the summary of ratios, which are level if their range includes 1. */
+        String asRatio() {
+            return summary("%.2f") + (!isEmpty() && values.getFirst() <= 1 && values.getLast() >= 1 ? ", level" : "");
         }
     }
 

@@ -1,9 +1,13 @@
 package io.muster.bench.compare;
 
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The state and the snapshot interval of {@link LatencyComparison}. Other comparisons replicate only a counter. */
+/** The state and the snapshot interval under independent requests. {@link Comparison} replicates only a counter. */
 final class SnapshotLoad {
     /** The system property that gives a node this load. */
     static final String PROPERTY = "bench.snapshots";
@@ -24,5 +28,25 @@ final class SnapshotLoad {
             rows.put(i, "a row of the replicated table, number " + i);
         }
         return rows;
+    }
+
+    /** Writes the snapshot of a peer. */
+    static void write(DataOutput out, long count, Collection<Map.Entry<Integer, String>> rows) throws IOException {
+        out.writeLong(count);
+        out.writeInt(rows.size());
+        for (Map.Entry<Integer, String> row : rows) {
+            out.writeInt(row.getKey());
+            out.writeUTF(row.getValue());
+        }
+    }
+
+    /** Replaces the rows with those of a peer's snapshot, and returns its count. */
+    static long read(DataInput in, Map<Integer, String> rows) throws IOException {
+        long count = in.readLong();
+        rows.clear();
+        for (int left = in.readInt(); left > 0; left--) {
+            rows.put(in.readInt(), in.readUTF());
+        }
+        return count;
     }
 }

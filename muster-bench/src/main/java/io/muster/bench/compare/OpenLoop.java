@@ -1,0 +1,113 @@
+package io.muster.bench.compare;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts calls at random times inside a node's process, without waiting for earlier ones. Latency counts from the
+ * planned start of each call, so that a stall also counts for the calls that it delays.
+ */
+final class OpenLoop {
+    /** A system that is this far behind is overloaded. More calls would only fill its heap. */
+    private static final double BACKLOG_SECONDS = 0.5;
+
+    private static final int BACKLOG_MIN = 1000;
+
+    private final Histogram latencies =
+            new ConcurrentHistogram(Duration.ofMinutes(2).toNanos(), 3);
+    // Equal seeds would make the calls of the three nodes arrive together.
+    private final SplittableRandom random =
+            new SplittableRandom(ProcessHandle.current().pid() + System.nanoTime());
+    private final LongAdder writes = new LongAdder();
+    private final LongAdder failures = new LongAdder();
+    private final Semaphore done = new Semaphore(0);
+    private final byte[] command = new byte[16];
+    private final Contender node;
+    private final int perSecond;
+    private final long from;
+    private final Duration length;
+
+    private interface Call {
+        void start(long planned) throws Exception;
+    }
+
+    OpenLoop(Contender node, int perSecond, Duration warmUp, Duration length) {
+        this.node = node;
+        this.perSecond = perSecond;
+        this.from = System.nanoTime() + warmUp.toNanos();
+        this.length = length;
+        Arrays.fill(command, (byte) 1);
+    }
+
+    /** Makes asynchronous writes from one thread. */
+    Arrivals asynchronousWrites() throws Exception {
+        return run(planned -> {
+            var unused = node.writeAsync(command).whenComplete((result, failure) -> end(planned, true, failure));
+        });
+    }
+
+    /** Makes blocking calls that each have a new virtual thread, as the requests of a service do. */
+    Arrivals requests(int readsPerWrite) throws Exception {
+        return run(planned -> {
+            boolean isWrite = random.nextInt(readsPerWrite + 1) == 0;
+            Thread.startVirtualThread(() -> end(planned, isWrite, call(isWrite)));
+        });
+    }
+
+    private @Nullable Exception call(boolean isWrite) {
+        try {
+            if (isWrite) {
+                node.write(command);
+            } else {
+                node.read();
+            }
+            return null;
+        } catch (Exception e) {
+            return e;
+        }
+    }
+
+    private void end(long planned, boolean isWrite, @Nullable Throwable failure) {
+        if (failure == null) {
+            writes.add(isWrite ? 1 : 0);
+            if (planned - from >= 0) {
+                long nanos = System.nanoTime() - planned;
+                latencies.recordValue(nanos);
+                TailRecording.onRequest(nanos);
+            }
+        } else {
+            if (failures.sum() == 0) {
+                System.err.println(Instant.now() + " a call failed: " + failure);
+            }
+            failures.increment();
+        }
+        done.release();
+    }
+
+    private Arrivals run(Call call) throws Exception {
+        double backlog = Math.max(BACKLOG_MIN, perSecond * BACKLOG_SECONDS);
+        boolean abandoned = false;
+        int calls = 0;
+        for (long next = System.nanoTime(); next - from < length.toNanos() && !abandoned; calls++) {
+            while (next - System.nanoTime() > 0) {
+                LockSupport.parkNanos(next - System.nanoTime());
+            }
+            call.start(next);
+            next += (long) (random.nextExponential() * 1e9 / perSecond);
+            abandoned = calls - done.availablePermits() > backlog || System.nanoTime() - next > BACKLOG_SECONDS * 1e9;
+        }
+        if (!done.tryAcquire(calls, Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new IllegalStateException("a call has not ended after " + Contender.TIMEOUT_SECONDS + " s");
+        }
+        return new Arrivals(writes.sum(), failures.sum(), abandoned, latencies.copy());
+    }
+}

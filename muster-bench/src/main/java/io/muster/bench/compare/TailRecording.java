@@ -1,0 +1,50 @@
+package io.muster.bench.compare;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import jdk.jfr.Event;
+import jdk.jfr.Name;
+import jdk.jfr.Recording;
+import jdk.jfr.StackTrace;
+
+/** Records the slow requests of a node's process, and what might have delayed them, for {@link TailCauses}. */
+final class TailRecording {
+    static final String REQUEST = "bench.Request";
+    static final Duration SAMPLE = Duration.ofMillis(10);
+
+    private static final Duration SLOW = Duration.ofMillis(2);
+
+    private final Recording recording = new Recording();
+
+    /** The end of a request. */
+    @Name(REQUEST)
+    @StackTrace(false)
+    static final class Request extends Event {
+        long nanos;
+    }
+
+    /** Starts a recording. */
+    TailRecording() {
+        recording.enable(REQUEST);
+        recording.enable("jdk.GCPhasePause");
+        recording.enable("jdk.Compilation").withThreshold(SLOW);
+        recording.enable("jdk.FileForce").withThreshold(SLOW).withoutStackTrace();
+        recording.enable("jdk.ExecutionSample").withPeriod(SAMPLE);
+        recording.start();
+    }
+
+    static void onRequest(long nanos) {
+        if (nanos >= SLOW.toNanos()) {
+            Request event = new Request();
+            event.nanos = nanos;
+            event.commit();
+        }
+    }
+
+    void finish(Path file) throws IOException {
+        try (recording) {
+            recording.dump(file);
+        }
+    }
+}
