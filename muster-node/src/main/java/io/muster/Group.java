@@ -189,6 +189,25 @@ public interface Group {
     }
 
     /**
+     * Answers a query of the group's {@link QueryHandler} once the consistency level is satisfied. A node without the
+     * state, such as a client, sends the query to a replica. An exception thrown by the handler, even a checked one, is
+     * rethrown here, with its own type if it can be rebuilt. In all other respects this is a {@link
+     * #read(ReadOptions, Supplier) read}.
+     *
+     * @param <A> type of answers
+     * @param options the consistency level and the timeout
+     * @param query a query of the handler's type
+     * @return a copy of the answer
+     * @throws MusterException if the level cannot be satisfied within the deadline
+     * @throws IllegalArgumentException if the query has another type, or cannot be encoded
+     * @throws IllegalStateException if the group's state machine is no {@code QueryHandler}
+     */
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is the handler's, known to the caller
+    default <A extends @Nullable Object> A query(ReadOptions options, Object query) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no typed queries");
+    }
+
+    /**
      * Returns this node's state machine, for use in the queries of {@link #read}. Outside a query it can change at any
      * time.
      *

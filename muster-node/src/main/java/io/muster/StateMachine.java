@@ -97,7 +97,8 @@ public interface StateMachine<C, R extends @Nullable Object> {
      * with the same name, and the same class files of the state machine and its types, then apply commands. Change the
      * name whenever other code that {@link #apply} calls has changed; the version of your build will do.
      *
-     * <p>A node with other code runs each query on a copy of the state, and refuses queries if that exceeds 4 MiB.
+     * <p>A node with other code sends the queries of a {@link QueryHandler} to a replica. It runs a lambda on a copy of
+     * the state, and refuses it if that exceeds 4 MiB.
      *
      * @return the name; null by default, so that the effect of a command must never change
      */

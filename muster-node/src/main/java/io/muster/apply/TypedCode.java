@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The code of a {@link StateMachine} that names its release. Its queries are lambdas, so none can be sent. */
+/** The code of a {@link StateMachine} that names its release.  */
 record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state)
         implements ApplicationCode {
     @Override
@@ -91,11 +91,6 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, Mach
 
     private SortedMap<String, LiveState> fields() {
         return new TreeMap<>(state instanceof MachineState.ByFields saved ? Map.of("", saved.state()) : Map.of());
-    }
-
-    @Override
-    public byte @Nullable [] query(byte[] read) {
-        return null;
     }
 
     @Override

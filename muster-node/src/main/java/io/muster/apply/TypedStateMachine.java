@@ -5,19 +5,16 @@ import io.muster.ApplyContext;
 import io.muster.BulkResult;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
+import io.muster.QueryHandler;
 import io.muster.StateMachine;
 import io.muster.bytecode.ReleaseFingerprint;
-import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.Excerpt;
-import io.muster.codec.Failure;
-import io.muster.codec.FailureCodec;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.StateObject;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.UnknownFailure;
 import io.muster.codec.Unpacker;
 import io.muster.codec.ZonedTimes;
 import io.muster.inspect.Inspectable;
@@ -28,10 +25,7 @@ import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.reflect.Method;
-import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -42,20 +36,16 @@ import org.jspecify.annotations.Nullable;
  * Adapts a typed {@link StateMachine} to a byte-level handler, and encodes commands and decodes results for callers.
  * Codecs are built once from the declared command and result types.
  *
- * <p>A result is a tag byte followed by the value (0) or the exception (1). {@link #apply} is confined to the applier;
+ * <p>{@link #apply} is confined to the applier;
  * {@link #encode} and {@link #result} are thread-safe.
  */
 public final class TypedStateMachine
         implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable {
-    private static final byte VALUE = 0;
-    private static final byte FAILURE = 1;
 
     private final StateMachine<Object, @Nullable Object> machine;
     private final TypeCodec<Object> commands;
-    /** The codec of the results, or null if the result type is {@link Void}. */
-    private final @Nullable TypeCodec<Object> results;
-
-    private final FailureCodec failures;
+    private final TypedResults results;
+    private final @Nullable TypedQueries queries;
     private final MachineState state;
     private final ApplicationBuild build;
     private final HookBuffers buffers = new HookBuffers();
@@ -67,20 +57,19 @@ public final class TypedStateMachine
     private TypedStateMachine(
             StateMachine<Object, @Nullable Object> machine,
             MachineState state,
-            TypeCodec<Object> commands,
-            @Nullable TypeCodec<Object> results,
-            FailureCodec failures) {
+            TypedSignature signature,
+            @Nullable TypedQueries queries) {
         this.machine = machine;
         this.state = state;
-        this.commands = commands;
-        this.results = results;
-        this.failures = failures;
+        this.commands = signature.input();
+        this.results = signature.output();
+        this.queries = queries;
         this.build = new ApplicationBuild(
                 () -> Fingerprint.then(
                         ReleaseFingerprint.of(machine.getClass()),
                         Fingerprint.of(Objects.requireNonNullElse(machine.codeVersion(), ""))),
                 CommandSchema.of(commands),
-                () -> TypedCode.outline(machine, commands, results, state));
+                () -> TypedCode.outline(machine, commands, results.values(), state));
         if (MachineState.overrides(machine, "batchApplied", long.class, long.class, long.class)) {
             buffers.record(machine.getClass(), machine, state instanceof MachineState.ByParts, field -> false);
         }
@@ -89,34 +78,18 @@ public final class TypedStateMachine
     /**
      * Wraps a newly constructed state machine and builds its codecs.
      *
-     * @throws IllegalArgumentException if the command or result type is unknown or cannot be encoded, or if the state
+     * @throws IllegalArgumentException if a type argument is unknown or cannot be encoded, or if the state
      *     machine cannot load its own snapshot
      */
     public static TypedStateMachine of(StateMachine<?, ?> machine) {
         Class<?> type = machine.getClass();
         String name = type.getSimpleName().isEmpty() ? type.getName() : type.getSimpleName();
-        Type[] arguments = TypeArguments.of(type, StateMachine.class);
-        if (arguments.length != 2) {
-            throw new IllegalArgumentException(
-                    name + ": the types of its commands and results are erased; write a class"
-                            + " that names them, such as class Ledger implements StateMachine<Post, Balance>");
-        }
         Codecs codecs = new Codecs();
-        List<CodecProblem> problems = new ArrayList<>(codecs.problems(arguments[0], name + ": command"));
-        boolean nothing = arguments[1] == Void.class;
-        if (!nothing) {
-            problems.addAll(codecs.problems(arguments[1], name + ": result"));
-        }
-        if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(String.join(
-                    "; ", problems.stream().map(CodecProblem::toString).toList()));
-        }
-        return new TypedStateMachine(
-                untyped(machine),
-                MachineState.of(machine, name, codecs),
-                codecs.of(arguments[0], name + ": command"),
-                nothing ? null : codecs.of(arguments[1], name + ": result"),
-                codecs.failures(thrown(type), name + ".apply"));
+        TypedSignature signature = TypedSignature.of(type, name, TypedSignature.Kind.COMMANDS, codecs);
+        TypedQueries queries = machine instanceof QueryHandler<?, ?> handler
+                ? new TypedQueries(handler, TypedSignature.of(type, name, TypedSignature.Kind.QUERIES, new Codecs()))
+                : null;
+        return new TypedStateMachine(untyped(machine), MachineState.of(machine, name, codecs), signature, queries);
     }
 
     /** Casts away the type arguments. This is safe because the codecs enforce the command and result types. */
@@ -125,22 +98,22 @@ public final class TypedStateMachine
         return (StateMachine<Object, @Nullable Object>) machine;
     }
 
-    private static List<Class<?>> thrown(Class<?> type) {
-        List<Class<?>> declared = new ArrayList<>();
-        for (Class<?> c = type; c != null; c = c.getSuperclass()) {
-            for (Method method : c.getDeclaredMethods()) {
-                boolean apply = method.getName().equals("apply")
-                        && method.getParameterCount() == 2
-                        && method.getParameterTypes()[1] == ApplyContext.class
-                        && !method.isBridge();
-                for (Class<?> exception : apply ? method.getExceptionTypes() : new Class<?>[0]) {
-                    if (exception != Exception.class && exception != Throwable.class && !declared.contains(exception)) {
-                        declared.add(exception);
-                    }
-                }
-            }
+    /**
+     * Returns the typed queries of the state machine.
+     *
+     * @throws IllegalStateException if it has none
+     */
+    public TypedQueries queries() {
+        if (queries == null) {
+            throw new IllegalStateException(machine.getClass().getName()
+                    + " has no typed queries: let it implement QueryHandler, or call Group.read with a lambda");
         }
-        return declared;
+        return queries;
+    }
+
+    /** Answers the query of another node under the shared lock, or returns null if this build does not know it. */
+    public byte @Nullable [] answer(byte[] query) {
+        return queries == null ? null : queries.answer(query);
     }
 
     /**
@@ -165,26 +138,7 @@ public final class TypedStateMachine
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows R and its nulls
     public <R extends @Nullable Object> R result(CommandResult result) {
-        byte[] bytes = result.bytes();
-
-        if (bytes.length > 0 && bytes[0] == VALUE) {
-            return (R) (results == null ? null : results.decodeInSameOrder(bytes, 1));
-        }
-        if (bytes.length == 0 || bytes[0] != FAILURE) {
-            throw new ApplicationFailedException(
-                    machine.getClass().getName(),
-                    "its result has an unknown format; another node may run a different version");
-        }
-        throw switch (failures.decode(Arrays.copyOfRange(bytes, 1, bytes.length))) {
-            case Failure.Rebuilt(Throwable exception) -> TypedStateMachine.<RuntimeException>rethrow(exception);
-            case UnknownFailure(String className, String message) -> new ApplicationFailedException(className, message);
-        };
-    }
-
-    /** Throws an exception without wrapping it, even if it is checked, so that callers can catch its original type. */
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <E extends Throwable> E rethrow(Throwable exception) throws E {
-        throw (E) exception;
+        return (R) results.open(result.bytes());
     }
 
     @Override
@@ -201,7 +155,7 @@ public final class TypedStateMachine
                     CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
         }
         if (decoded == null) {
-            return failed(new NullPointerException("null command"));
+            return results.failure(new NullPointerException("null command"));
         }
         lastCommand = decoded.getClass().getSimpleName();
         Object value;
@@ -209,13 +163,9 @@ public final class TypedStateMachine
             value = machine.apply(decoded, context);
         } catch (Exception e) {
             ZonedTimes.rethrowIfZoneIsUnknown(e);
-            return failed(e);
+            return results.failure(e);
         }
-        try {
-            return tagged(VALUE, results == null ? new byte[0] : results.encodeInAnyOrder(value));
-        } catch (NotEncodableException e) {
-            return failed(e);
-        }
+        return results.value(value);
     }
 
     @Override
@@ -223,7 +173,7 @@ public final class TypedStateMachine
         try {
             machine.batchApplied(first, last, term);
         } catch (Exception e) {
-            throw TypedStateMachine.<RuntimeException>rethrow(e);
+            throw TypedResults.<RuntimeException>rethrow(e);
         }
         buffers.onBatchApplied();
     }
@@ -255,17 +205,6 @@ public final class TypedStateMachine
         } catch (MalformedValueException e) {
             return e.getMessage();
         }
-    }
-
-    private byte[] failed(Exception e) {
-        return tagged(FAILURE, failures.encode(e));
-    }
-
-    private static byte[] tagged(byte tag, byte[] body) {
-        byte[] bytes = new byte[body.length + 1];
-        bytes[0] = tag;
-        System.arraycopy(body, 0, bytes, 1, body.length);
-        return bytes;
     }
 
     @Override

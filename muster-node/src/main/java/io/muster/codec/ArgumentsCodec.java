@@ -52,7 +52,18 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if a value cannot be encoded; nothing has been sent
      */
     public byte[] encode(@Nullable Object[] arguments) {
-        return encode(arguments, SortOrders.Policy.REFUSE, new Packer());
+        return write(arguments, SortOrders.Policy.REFUSE, SpareBuffers.take()).finish(0);
+    }
+
+    /** Encodes a call as an array of two names and a binary value, which holds what {@link #encode} returns. */
+    public byte[] encodeCall(String owner, String method, @Nullable Object[] arguments) {
+        Packer out = write(arguments, SortOrders.Policy.REFUSE, SpareBuffers.take());
+        int size = out.size();
+        out.tuple(3);
+        out.string(owner);
+        out.string(method);
+        out.binaryHead(size);
+        return out.finish(size);
     }
 
     /**
@@ -62,17 +73,17 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if an argument cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable Object[] arguments) {
-        return encode(arguments, SortOrders.Policy.IGNORE, new Packer());
+        return write(arguments, SortOrders.Policy.IGNORE, SpareBuffers.take()).finish(0);
     }
 
     /** Like {@link TypeCodec#withFormerJson}, for encoded arguments. */
     public byte[] withFormerJson(byte[] encoded) {
-        Packer out = new Packer();
+        Packer out = SpareBuffers.take();
         out.useFormerJson();
-        return encode(decode(encoded), SortOrders.Policy.IGNORE, out);
+        return write(decode(encoded), SortOrders.Policy.IGNORE, out).finish(0);
     }
 
-    private byte[] encode(@Nullable Object[] arguments, SortOrders.Policy policy, Packer out) {
+    private Packer write(@Nullable Object[] arguments, SortOrders.Policy policy, Packer out) {
         checkCount(arguments);
         out.sortOrders(policy);
         out.beSorted();
@@ -80,7 +91,7 @@ public final class ArgumentsCodec {
         for (int i = 0; i < arguments.length; i++) {
             parameters.get(i).write(out, arguments[i]);
         }
-        return out.toByteArray();
+        return out;
     }
 
     /**

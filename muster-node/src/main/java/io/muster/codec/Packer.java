@@ -113,11 +113,9 @@ public final class Packer {
 
     /** Returns the bytes that a writer packs, and allocates no other buffer. The writer must not keep the packer. */
     public static byte[] pack(Consumer<Packer> writer) {
-        Packer out = new Packer(SpareBuffers.take());
+        Packer out = SpareBuffers.take();
         writer.accept(out);
-        byte[] packed = out.toByteArray();
-        SpareBuffers.give(out.buffer);
-        return packed;
+        return out.finish(0);
     }
 
     private static VarHandle view(Class<?> arrayOf) {
@@ -137,6 +135,31 @@ public final class Packer {
     /** Returns a copy of the buffered bytes. */
     public byte[] toByteArray() {
         return Arrays.copyOf(buffer, size);
+    }
+
+    /**
+     * Returns the written bytes and gives up this packer, which must be one of the {@link SpareBuffers}.
+     *
+     * @param first the offset of the bytes that come first, so that a header can be written after what it describes
+     */
+    byte[] finish(int first) {
+        byte[] packed = new byte[size];
+        System.arraycopy(buffer, first, packed, 0, size - first);
+        System.arraycopy(buffer, 0, packed, size - first, first);
+        SpareBuffers.give(this);
+        return packed;
+    }
+
+    /** Makes one of the {@link SpareBuffers} as good as new. */
+    Packer reset() {
+        size = 0;
+        depth = 0;
+        exact = false;
+        sortOrders = SortOrders.Policy.IGNORE;
+        sorted = false;
+        formerJson = false;
+        tracker = null;
+        return this;
     }
 
     /**
@@ -323,6 +346,9 @@ public final class Packer {
     /** Writes a string as UTF-8. Rejects a lone surrogate, which would not decode to the same string. */
     public void string(String value) {
         int chars = value.length();
+        if (chars <= 0xff && chars + 2 <= buffer.length - size && putAscii(value, chars)) {
+            return;
+        }
         int bytes = Utf8.length(value);
         if (bytes <= 31) {
             put(0xa0 | bytes);
@@ -344,6 +370,25 @@ public final class Packer {
         }
     }
 
+    /** Writes a short string in one pass, and returns false if it has turned out not to be ASCII. */
+    private boolean putAscii(String value, int chars) {
+        byte[] to = buffer;
+        int start = size + (chars <= 31 ? 1 : 2);
+        int bits = 0;
+        for (int i = 0; i < chars; i++) {
+            char next = value.charAt(i);
+            bits |= next;
+            to[start + i] = (byte) next;
+        }
+        if (bits >= 0x80) {
+            return false;
+        }
+        to[size] = (byte) 0xd9;
+        to[start - 1] = (byte) (chars <= 31 ? 0xa0 | chars : chars);
+        size = start + chars;
+        return true;
+    }
+
     /** Writes a byte array as a MessagePack binary value. */
     public void binary(byte[] value) {
         binary(value, 0, value.length);
@@ -351,6 +396,11 @@ public final class Packer {
 
     /** Writes a range of a byte array as a MessagePack binary value. */
     public void binary(byte[] value, int offset, int bytes) {
+        binaryHead(bytes);
+        copy(value, offset, bytes);
+    }
+
+    void binaryHead(int bytes) {
         if (bytes <= 0xff) {
             head8(0xc4, bytes);
         } else if (bytes <= 0xffff) {
@@ -358,7 +408,6 @@ public final class Packer {
         } else {
             head32(0xc6, bytes);
         }
-        copy(value, offset, bytes);
     }
 
     /** Appends bytes that are already encoded, such as a cached member name. */

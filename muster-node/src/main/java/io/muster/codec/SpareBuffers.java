@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends the buffers in which values are encoded, so that only the result is allocated. A thread-local buffer would not
- * serve virtual threads, most of which encode only once. This class is thread-safe.
+ * Lends the packers and buffers in which values are encoded, so that only the result is allocated. A thread-local
+ * buffer would not serve virtual threads, most of which encode only once. This class is thread-safe.
  */
 final class SpareBuffers {
     private static final int SLOTS = 16;
@@ -17,7 +17,7 @@ final class SpareBuffers {
     private static final int LENGTH_MIN = 512;
     private static final int LENGTH_MAX = 32 << 10;
     private static final int LARGE_MAX = 512 << 10;
-    private static final AtomicReferenceArray<byte @Nullable []> SPARE = new AtomicReferenceArray<>(SLOTS * STRIDE);
+    private static final AtomicReferenceArray<@Nullable Packer> SPARE = new AtomicReferenceArray<>(SLOTS * STRIDE);
 
     /** All threads share one buffer for larger values, such as bulk starts. */
     private static final AtomicReference<byte @Nullable []> LARGE = new AtomicReference<>();
@@ -28,10 +28,10 @@ final class SpareBuffers {
         return (int) (Thread.currentThread().threadId() & (SLOTS - 1)) * STRIDE;
     }
 
-    /** Returns a buffer with any content. No other caller gets it until it is given back. */
-    static byte[] take() {
-        byte[] spare = SPARE.getAndSet(slot(), null);
-        return spare != null ? spare : new byte[LENGTH_MIN];
+    /** Returns an empty packer. No other caller gets it until it is given back. */
+    static Packer take() {
+        Packer spare = SPARE.getAndSet(slot(), null);
+        return spare != null ? spare.reset() : new Packer(new byte[LENGTH_MIN]);
     }
 
     /** Takes back a full buffer, and returns one of at least a length that begins with the same bytes. */
@@ -40,15 +40,16 @@ final class SpareBuffers {
         byte[] next = large != null && large.length >= length ? large : new byte[length];
         System.arraycopy(full, 0, next, 0, full.length);
         if (full.length <= LENGTH_MAX && length > LENGTH_MAX) {
-            give(full);
+            give(new Packer(full));
         }
         return next;
     }
 
-    /** Takes back a buffer that the caller no longer uses. */
-    static void give(byte[] buffer) {
+    /** Takes back a packer that the caller no longer uses. */
+    static void give(Packer packer) {
+        byte[] buffer = packer.buffer();
         if (buffer.length <= LENGTH_MAX) {
-            SPARE.setRelease(slot(), buffer);
+            SPARE.setRelease(slot(), packer);
         } else if (buffer.length <= LARGE_MAX) {
             LARGE.setRelease(buffer);
         }

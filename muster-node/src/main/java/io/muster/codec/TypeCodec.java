@@ -49,7 +49,7 @@ public final class TypeCodec<T> {
      *     order
      */
     public byte[] encode(@Nullable T value) {
-        return encode(value, SortOrders.Policy.REFUSE, new Packer(SpareBuffers.take()));
+        return encode(value, SortOrders.Policy.REFUSE, SpareBuffers.take());
     }
 
     /**
@@ -58,12 +58,13 @@ public final class TypeCodec<T> {
      * @throws NotEncodableException if {@link #encode} would throw it
      */
     public int size(@Nullable T value) {
-        Packer out = new Packer(SpareBuffers.take());
+        Packer out = SpareBuffers.take();
         out.sortOrders(SortOrders.Policy.REFUSE);
         out.beSorted();
         write(out, value);
-        SpareBuffers.give(out.buffer());
-        return out.size();
+        int size = out.size();
+        SpareBuffers.give(out);
+        return size;
     }
 
     /**
@@ -73,7 +74,14 @@ public final class TypeCodec<T> {
      * @throws NotEncodableException if the value cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable T value) {
-        return encode(value, SortOrders.Policy.IGNORE, new Packer(SpareBuffers.take()));
+        return encode(value, SortOrders.Policy.IGNORE, SpareBuffers.take());
+    }
+
+    /** Encodes a value like {@link #encodeInAnyOrder}, after a first byte from 0 to 127. */
+    public byte[] encodeTagged(byte tag, @Nullable T value) {
+        Packer out = SpareBuffers.take();
+        out.integer(tag);
+        return encode(value, SortOrders.Policy.IGNORE, out);
     }
 
     /**
@@ -83,7 +91,7 @@ public final class TypeCodec<T> {
      * @throws MalformedValueException if the bytes are not a value of this type
      */
     public byte[] withFormerJson(byte[] encoded) {
-        Packer out = new Packer(SpareBuffers.take());
+        Packer out = SpareBuffers.take();
         out.useFormerJson();
         return encode(decode(encoded), SortOrders.Policy.IGNORE, out);
     }
@@ -92,9 +100,7 @@ public final class TypeCodec<T> {
         out.sortOrders(policy);
         out.beSorted();
         write(out, value);
-        byte[] encoded = out.toByteArray();
-        SpareBuffers.give(out.buffer());
-        return encoded;
+        return out.finish(0);
     }
 
     /**

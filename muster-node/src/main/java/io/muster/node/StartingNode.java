@@ -423,6 +423,12 @@ final class StartingNode implements RunningNode {
         }
 
         @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
+        public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
+            return real().query(options, query);
+        }
+
+        @Override
         public <S> S machine(Class<S> type) {
             return real().machine(type);
         }

@@ -94,7 +94,9 @@ public interface ApplicationCode {
      * @param read what {@link PortableQuery#encode} returned
      * @return the encoded result, or null if this code does not know the read
      */
-    byte @Nullable [] query(byte[] read);
+    default byte @Nullable [] query(byte[] read) {
+        return null;
+    }
 
     /**
      * Tells a standby that it has passed the entries up to an index without applying them.

@@ -22,7 +22,6 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
-import io.muster.node.call.LoopingCallers;
 import io.muster.node.call.NodeSession;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.OpenBatch;
@@ -68,7 +67,7 @@ public final class GroupHandle implements Group {
     private final CallLimiter admission;
     private final Mailbox<Request> requests;
     private final OpenBatch batch;
-    private final LoopingCallers looping;
+
     private final NodeMetrics metrics;
     private final NodeEnvironment environment;
     private final GroupReads reads;
@@ -94,7 +93,7 @@ public final class GroupHandle implements Group {
         this.admission = admission;
         this.requests = requests;
         this.batch = batch;
-        this.looping = batch.loopingCallers();
+
         this.metrics = groupContext.node().metrics();
         this.environment = groupContext.environment();
         this.reads = reads;
@@ -201,7 +200,7 @@ public final class GroupHandle implements Group {
         }
         WriteCall call = call(command, options, named);
         call.traceParent = traceParent;
-        call.looping = entry.waits && looping.begin(environment.nanoTime());
+
         if (entry == Entry.BULK || entry == Entry.BULK_WAITING) {
             Envelope.markBulk(call.envelope);
         }
@@ -213,8 +212,7 @@ public final class GroupHandle implements Group {
             refusal = full(call.id);
         }
         if (refusal == null) {
-            boolean othersFollow = call.looping && looping.arrived();
-            if (!othersFollow && !batch.collects()) {
+            if (!batch.collects()) {
                 requests.wakeIfWaiting();
             }
             lifetime.answer(call);
@@ -321,8 +319,6 @@ public final class GroupHandle implements Group {
             throw new CallInterruptedException("the result of a write", call.id);
         } catch (TimeoutException e) {
             throw new CommandTimeoutException("the loop of this node did not answer", call.id);
-        } finally {
-            looping.end(environment.nanoTime());
         }
     }
 
@@ -429,6 +425,12 @@ public final class GroupHandle implements Group {
             }
         }
         return null;
+    }
+
+    @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
+    public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
+        return typed().queries().ask(this, options, query);
     }
 
     @Override

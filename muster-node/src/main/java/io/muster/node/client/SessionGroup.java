@@ -189,6 +189,12 @@ final class SessionGroup implements Group {
     }
 
     @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
+    public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
+        return group.typed().queries().ask(this, options, query);
+    }
+
+    @Override
     public <S> S machine(Class<S> type) {
         return group.machine(type);
     }

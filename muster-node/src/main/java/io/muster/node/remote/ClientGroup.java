@@ -60,6 +60,8 @@ public final class ClientGroup extends GroupAccess implements RemoteGroup {
                 "MUSTER-0652",
                 ServiceException.Reason.MISUSE,
                 "this node is a client, and the members cannot run this read. It would need a copy of the state, but "
-                        + why + ". Call it on a member, or deploy the members first if the read is new");
+                        + why
+                        + ". Call it on a member, deploy the members first if the read is new, or replace a"
+                        + " lambda with a query of a QueryHandler");
     }
 }

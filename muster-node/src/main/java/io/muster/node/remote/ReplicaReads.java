@@ -5,6 +5,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.Requests;
+import io.muster.apply.TypedStateMachine;
 import io.muster.codec.Packer;
 import io.muster.codec.Unpacker;
 import io.muster.node.client.GroupReads;
@@ -17,6 +18,7 @@ import io.muster.node.state.StateCopies;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
 import io.muster.release.ApplicationCode;
+import io.muster.spi.CommandHandler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,6 +82,24 @@ public final class ReplicaReads {
         Declined(int outcome, String reason) {
             super(reason, null, false, false);
             this.outcome = outcome;
+        }
+    }
+
+    /** The bytes of a copy of the state, which refuses to exceed its limit. */
+    private static final class BoundedCopy extends ByteArrayOutputStream {
+        private boolean exceeded;
+
+        @Override
+        public synchronized void write(byte[] bytes, int offset, int length) {
+            exceeded |= count + length > COPY_BYTES_MAX;
+            checkSize();
+            super.write(bytes, offset, length);
+        }
+
+        synchronized void checkSize() {
+            if (exceeded) {
+                throw new Declined(REFUSED, "the state exceeds " + (COPY_BYTES_MAX >> 20) + " MiB");
+            }
         }
     }
 
@@ -166,8 +186,11 @@ public final class ReplicaReads {
     }
 
     private static byte[] run(LocalGroup group, byte[] query) {
-        ApplicationCode code = ApplicationCode.of(group.state().handler());
-        byte[] result = code == null ? null : code.query(query);
+        CommandHandler handler = group.state().handler();
+        ApplicationCode code = ApplicationCode.of(handler);
+        byte[] result = handler instanceof TypedStateMachine typed
+                ? typed.answer(query)
+                : code == null ? null : code.query(query);
         if (result == null) {
             throw new Declined(UNKNOWN_QUERY, "");
         }
@@ -175,20 +198,18 @@ public final class ReplicaReads {
     }
 
     private static byte[] copy(LocalGroup group) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream() {
-            @Override
-            public synchronized void write(byte[] bytes, int offset, int length) {
-                if (count + length > COPY_BYTES_MAX) {
-                    throw new Declined(REFUSED, "the state exceeds " + (COPY_BYTES_MAX >> 20) + " MiB");
-                }
-                super.write(bytes, offset, length);
-            }
-        };
+        BoundedCopy out = new BoundedCopy();
         try {
             group.state().handler().save(out);
         } catch (IOException e) {
+            out.checkSize();
             throw new UncheckedIOException(e);
+        } catch (RuntimeException e) {
+            // The codec and the application may have wrapped the refusal.
+            out.checkSize();
+            throw e;
         }
+        out.checkSize();
         return out.toByteArray();
     }
 

@@ -190,6 +190,13 @@ final class WatchedGroup implements Group {
     }
 
     @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
+    public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
+        check(owner);
+        return group.query(options, query);
+    }
+
+    @Override
     public <S> S machine(Class<S> type) {
         return group.machine(type);
     }

@@ -1,0 +1,98 @@
+package io.muster.apply;
+
+import io.muster.Group;
+import io.muster.QueryHandler;
+import io.muster.codec.Losses;
+import io.muster.codec.MalformedValueException;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.read.ReadOptions;
+import io.muster.release.PortableQuery;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the queries of a {@link QueryHandler}, on this node or on a replica. Thread-safe. */
+public final class TypedQueries {
+    private final QueryHandler<Object, @Nullable Object> handler;
+    private final TypeCodec<Object> queries;
+    private final TypedResults answers;
+
+    /** What a query has returned, in encoded form so that it shares nothing with the state, or what it has thrown. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Answer(byte[] bytes, @Nullable Exception thrown) {}
+
+    /** One query, which runs on the local state unless this node has none. */
+    private final class Call implements PortableQuery<Answer> {
+        private final byte[] query;
+
+        Call(byte[] query) {
+            this.query = query;
+        }
+
+        @Override
+        public Answer get() {
+            return run(Objects.requireNonNull(queries.decode(query)));
+        }
+
+        @Override
+        public byte[] encode() {
+            return query;
+        }
+
+        @Override
+        public Answer decode(byte[] result) {
+            return new Answer(result, null);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // The codecs enforce both types.
+    TypedQueries(QueryHandler<?, ?> handler, TypedSignature signature) {
+        this.handler = (QueryHandler<Object, @Nullable Object>) handler;
+        this.queries = signature.input();
+        this.answers = signature.output();
+    }
+
+    /** Implements {@link Group#query} with a read of the group. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows A and its nulls
+    public <A extends @Nullable Object> A ask(Group group, ReadOptions options, Object query) {
+        byte[] encoded;
+        try {
+            encoded = queries.encode(Objects.requireNonNull(query, "query"));
+        } catch (NotEncodableException e) {
+            throw new IllegalArgumentException("this is no query of group " + group.name() + ": " + e.getMessage(), e);
+        }
+        Answer answer = group.read(options, new Call(encoded));
+        if (answer.thrown != null) {
+            throw TypedResults.<RuntimeException>rethrow(answer.thrown);
+        }
+        return (A) answers.open(answer.bytes);
+    }
+
+    /** Answers another node under the shared lock, or returns null if this build does not know all of the query. */
+    byte @Nullable [] answer(byte[] encoded) {
+        Object query;
+        try (Losses losses = Losses.record()) {
+            query = queries.decode(encoded);
+            if (query == null || !losses.names().isEmpty()) {
+                return null;
+            }
+        } catch (MalformedValueException e) {
+            return null;
+        }
+        try {
+            Answer answer = run(query);
+            return answer.thrown == null ? answer.bytes : answers.failure(answer.thrown);
+        } catch (Error e) {
+            // The caller would otherwise wait until its deadline.
+            return answers.failure(e);
+        }
+    }
+
+    private Answer run(Object query) {
+        try {
+            return new Answer(answers.value(handler.query(query)), null);
+        } catch (Exception e) {
+            return new Answer(new byte[0], e);
+        }
+    }
+}

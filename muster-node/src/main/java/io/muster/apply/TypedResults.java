@@ -1,0 +1,85 @@
+package io.muster.apply;
+
+import io.muster.ApplicationFailedException;
+import io.muster.codec.Failure;
+import io.muster.codec.FailureCodec;
+import io.muster.codec.NotEncodableException;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.UnknownFailure;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes what one method of a state machine returns or throws: a tag byte, followed by the value (0) or the exception
+ * (1). Thread-safe.
+ *
+ * @param owner the class of the state machine
+ * @param values the codec of the values, or null if their type is {@link Void}
+ */
+record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureCodec failures) {
+    private static final byte VALUE = 0;
+    private static final byte FAILURE = 1;
+
+    /** Returns the exceptions that some methods of a class and its superclasses declare. */
+    static List<Class<?>> thrown(Class<?> type, Predicate<Method> wanted) {
+        List<Class<?>> declared = new ArrayList<>();
+        for (Class<?> c = type; c != null; c = c.getSuperclass()) {
+            for (Method method : c.getDeclaredMethods()) {
+                boolean counts = !method.isBridge() && wanted.test(method);
+                for (Class<?> exception : counts ? method.getExceptionTypes() : new Class<?>[0]) {
+                    if (exception != Exception.class && exception != Throwable.class && !declared.contains(exception)) {
+                        declared.add(exception);
+                    }
+                }
+            }
+        }
+        return declared;
+    }
+
+    /** Encodes a value. One that cannot be encoded becomes a failure. */
+    byte[] value(@Nullable Object value) {
+        try {
+            return values == null ? new byte[] {VALUE} : values.encodeTagged(VALUE, value);
+        } catch (NotEncodableException e) {
+            return failure(e);
+        }
+    }
+
+    byte[] failure(Throwable thrown) {
+        byte[] body = failures.encode(thrown);
+        byte[] bytes = new byte[body.length + 1];
+        bytes[0] = FAILURE;
+        System.arraycopy(body, 0, bytes, 1, body.length);
+        return bytes;
+    }
+
+    /**
+     * Returns the value that any node has encoded, or throws the exception, even a checked one.
+     *
+     * @throws ApplicationFailedException if the exception cannot be rebuilt
+     */
+    @Nullable
+    Object open(byte[] bytes) {
+        if (bytes.length > 0 && bytes[0] == VALUE) {
+            return values == null ? null : values.decodeInSameOrder(bytes, 1);
+        }
+        if (bytes.length == 0 || bytes[0] != FAILURE) {
+            throw new ApplicationFailedException(
+                    owner.getName(), "its result has an unknown format; another node may run a different version");
+        }
+        throw switch (failures.decode(Arrays.copyOfRange(bytes, 1, bytes.length))) {
+            case Failure.Rebuilt(Throwable exception) -> TypedResults.<RuntimeException>rethrow(exception);
+            case UnknownFailure(String className, String message) -> new ApplicationFailedException(className, message);
+        };
+    }
+
+    /** Throws an exception without wrapping it, even if it is checked, so that callers can catch its original type. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    static <E extends Throwable> E rethrow(Throwable exception) throws E {
+        throw (E) exception;
+    }
+}
