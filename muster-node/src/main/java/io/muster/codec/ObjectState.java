@@ -122,6 +122,13 @@ public final class ObjectState {
         return fields.stream().anyMatch(field -> field.isHashedLater(instance));
     }
 
+    /** Returns the number of elements in the fields that {@link #freezeDigest} cannot leave for later. */
+    public long elementsHashedAtOnce(Object instance) {
+        return fields.stream()
+                .mapToLong(field -> field.elementsHashedAtOnce(instance))
+                .sum();
+    }
+
     /** Returns what computes the present {@link #digest} once, on any thread. */
     public LongSupplier freezeDigest(Object instance) {
         check(instance);

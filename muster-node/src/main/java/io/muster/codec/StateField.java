@@ -159,4 +159,9 @@ public final class StateField {
                 : Arrays.asList(((Collection<?>) value).toArray());
         return () -> digestOf(frozen);
     }
+
+    /** Returns the number of elements that {@link #freezeDigest} hashes at once. */
+    long elementsHashedAtOnce(Object instance) {
+        return isHashedLater(instance) ? 0 : ValueCount.knownSize(codec.shape(), getter.get(instance));
+    }
 }

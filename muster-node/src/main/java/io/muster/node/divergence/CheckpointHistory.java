@@ -39,6 +39,9 @@ final class CheckpointHistory {
      */
     private static final long EXPENSIVE_NANOS = 100_000_000L;
 
+    /** What an element of the state is assumed to add to the time of a digest, until two digests have included it. */
+    private static final long ELEMENT_NANOS = 500;
+
     private static final int EXPENSIVE_RATIO = 600;
     private static final int NOTICE_SECONDS = 3;
 
@@ -68,6 +71,9 @@ final class CheckpointHistory {
     private long nextInspection;
     private long lastCost;
     private long cost;
+    // The numbers of elements that lastCost and cost were measured with.
+    private long lastElements;
+    private long measuredElements;
     private int sharers = 1;
     private boolean suspicious;
     private boolean requested;
@@ -126,8 +132,9 @@ final class CheckpointHistory {
         }
         int level = Long.SIZE - Long.numberOfLeadingZeros(pauseNanos() / SECOND_NANOS);
         // A replay passes through log time much faster than the clock.
-        boolean digest =
-                !isSparing() && second >> level != before >> level && context.now() - digestedAt >= pauseNanos() / 2;
+        boolean digest = second >> level != before >> level
+                && context.now() - digestedAt >= pauseNanos() / 2
+                && !isSparing(cost + ELEMENT_NANOS * Math.max(0, elements() - measuredElements));
         Own own = compared ? take(digest || (before < dueSecond && second >= dueSecond)) : null;
         trail = new ResultTrail(state.lastIndex());
         return own;
@@ -240,11 +247,19 @@ final class CheckpointHistory {
     }
 
     private long pauseNanos() {
-        return cost * (isSparing() ? EXPENSIVE_RATIO : COST_RATIO) * sharers;
+        return cost * (isSparing(cost) ? EXPENSIVE_RATIO : COST_RATIO) * sharers;
     }
 
-    private boolean isSparing() {
-        return cost > EXPENSIVE_NANOS && !suspicious && !requested;
+    private boolean isSparing(long nanos) {
+        return nanos > EXPENSIVE_NANOS && !suspicious && !requested;
+    }
+
+    /** Returns the number of elements whose digest makes calls wait. */
+    private long elements() {
+        Long elements = attempt(() -> Inspectable.of(state.handler()).stateObjects().stream()
+                .mapToLong(each -> each.state().elementsHashedAtOnce(each.instance()))
+                .sum());
+        return elements == null ? 0 : elements;
     }
 
     private Own take(boolean digest) {
@@ -328,5 +343,8 @@ final class CheckpointHistory {
         long took = ended - began;
         cost = took > SECOND_NANOS ? took : Math.min(lastCost, took);
         lastCost = took;
+        long elements = elements();
+        measuredElements = Math.min(lastElements, elements);
+        lastElements = elements;
     }
 }

@@ -1,0 +1,115 @@
+package io.muster.node.divergence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import io.muster.ApplyContext;
+import io.muster.MusterConfig;
+import io.muster.StateMachine;
+import io.muster.apply.TypedStateMachine;
+import io.muster.node.env.EventHub;
+import io.muster.node.env.NodeEnvironment;
+import io.muster.node.env.NodeMetrics;
+import io.muster.raft.Payload;
+import io.muster.spi.CommandHandler;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A state of mutable values, whose digest makes calls wait, in virtual time. */
+class FirstDigestTest implements ComparedState {
+    private final Table table = new Table();
+    private final CommandHandler handler = TypedStateMachine.of(table);
+    private long now;
+    private long index;
+
+    private final CheckpointHistory history = new CheckpointHistory(
+            new DivergenceContext(
+                    "g",
+                    MusterConfig.read(Map.of("muster.node.id", "n1")::get, List.of())
+                            .orThrow(),
+                    (peer, payload) -> {},
+                    new EventHub(NodeEnvironment.REAL),
+                    new NodeMetrics(),
+                    () -> now,
+                    () -> 0,
+                    BuildHistory.none(),
+                    null,
+                    Runnable::run),
+            this);
+
+    static final class Row {
+        int value;
+    }
+
+    static final class Table implements StateMachine<Integer, Void> {
+        final List<Row> rows = new ArrayList<>();
+
+        @Override
+        public Void apply(Integer count, ApplyContext context) {
+            while (rows.size() < count) {
+                rows.add(new Row());
+            }
+            return null;
+        }
+    }
+
+    /** Records one write a second for five seconds, and returns the number of digests. */
+    private int digestsDuringWrites() {
+        int digests = 0;
+        for (int i = 0; i < 5; i++) {
+            now += 1_000_000_000L;
+            digests += history.add(1, 1, "apply", ++index * 1_000, true)
+                                    .checkpoint()
+                                    .state()
+                            == null
+                    ? 0
+                    : 1;
+        }
+        return digests;
+    }
+
+    @Test
+    void aStateThatHasGrownLargeIsHashedDuringWritesOnlyOnceThatHasProvedCheap() {
+        table.apply(1_000, null);
+        assertEquals(5, digestsDuringWrites());
+        table.apply(250_000, null);
+        assertEquals(0, digestsDuringWrites());
+        for (int i = 0; i < 2; i++) {
+            now += 1_000_000_000L;
+            index++;
+            history.add(1, 1, "apply", index * 1_000, true);
+            assertNotNull(history.takeIdle(false).checkpoint().state());
+        }
+        assertEquals(5, digestsDuringWrites());
+    }
+
+    @Test
+    void aKnownDifferenceIsWorthThePause() {
+        table.apply(250_000, null);
+        history.pace(1, true);
+        assertEquals(5, digestsDuringWrites());
+    }
+
+    @Override
+    public CommandHandler handler() {
+        return handler;
+    }
+
+    @Override
+    public Payload members() {
+        return Payload.EMPTY;
+    }
+
+    @Override
+    public long lastIndex() {
+        return index;
+    }
+
+    @Override
+    public void save(OutputStream out) {
+        throw new UnsupportedOperationException();
+    }
+}
