@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a snapshot to a file. It fsyncs every few chunks, so that the log, which shares the disk, never waits behind
- * gigabytes of data.
+ * more than those.
  */
 final class SnapshotFileWriter extends SnapshotWriter {
-    private static final int CHUNKS_PER_FORCE = 8;
+    private static final int CHUNKS_PER_FORCE = 2;
 
     private final SnapshotFiles store;
     private final String name;
