@@ -277,8 +277,8 @@ public final class Envelope {
      * Returns whether the payload of a COMMAND log entry is flagged as holding several commands. Returns false if the
      * payload is too short to have flags.
      */
-    public static boolean isBulk(ByteBuffer envelope) {
-        return envelope.limit() > FLAGS && (envelope.get(FLAGS) & BULK) != 0;
+    public static boolean isBulk(Payload envelope) {
+        return envelope.size() > FLAGS && (envelope.asBuffer().get(FLAGS) & BULK) != 0;
     }
 
     /**
@@ -293,9 +293,10 @@ public final class Envelope {
 
     /** Returns the idempotency key in the payload of a COMMAND log entry, or null if it has none or is malformed. */
     public static @Nullable Key keyOf(Payload envelope) {
-        ByteBuffer in = envelope.asBuffer();
         try {
-            return in.limit() < COMMAND || (in.get(FLAGS) & WITH_KEY) == 0 ? null : key(in.position(COMMAND));
+            return envelope.size() < COMMAND || (envelope.asBuffer().get(FLAGS) & WITH_KEY) == 0
+                    ? null
+                    : key(envelope.asBuffer().position(COMMAND));
         } catch (MalformedEnvelopeException e) {
             return null;
         }

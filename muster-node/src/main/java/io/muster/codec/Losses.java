@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,8 @@ public final class Losses implements AutoCloseable {
     private final @Nullable Losses outer = CURRENT.get();
     private final boolean acceptsRenames;
     private boolean inspectsJson;
-    private final TreeSet<String> names = new TreeSet<>();
+    // Almost every command loses nothing, and should not pay for a set.
+    private Set<String> names = Set.of();
     private boolean warns;
 
     private Losses(boolean acceptsRenames) {
@@ -122,6 +124,7 @@ public final class Losses implements AutoCloseable {
     public static void add(String member) {
         Losses losses = CURRENT.get();
         if (losses != null && losses.names.size() < NAMES_MAX) {
+            losses.names = losses.names.isEmpty() ? new TreeSet<>() : losses.names;
             losses.names.add(member);
         }
     }

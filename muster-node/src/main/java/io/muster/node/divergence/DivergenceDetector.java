@@ -199,9 +199,7 @@ public final class DivergenceDetector {
     }
 
     private static long portableHash(Entry entry, byte[] result) {
-        return Envelope.isBulk(entry.payload().asBuffer())
-                ? BulkFormat.portableDigest(result)
-                : PortableDigest.ofResult(result);
+        return Envelope.isBulk(entry.payload()) ? BulkFormat.portableDigest(result) : PortableDigest.ofResult(result);
     }
 
     /** Discards all recorded hashes and known differences, because the state was loaded or rebuilt. */

@@ -76,7 +76,7 @@ public final class CommandCompatibility {
         if (full != null) {
             return full;
         }
-        MusterException ofBulk = Envelope.isBulk(envelope.asBuffer()) ? bulk.refusal(id) : null;
+        MusterException ofBulk = Envelope.isBulk(envelope) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
         if (ofBulk != null || gate.hasActiveRelease()) {
             return ofBulk;
@@ -135,7 +135,7 @@ public final class CommandCompatibility {
         if (schemas != null) {
             schemas.tell(leader);
         }
-        return Envelope.isBulk(envelope.asBuffer()) ? bulk.refusalToForward(leader, id) : null;
+        return Envelope.isBulk(envelope) ? bulk.refusalToForward(leader, id) : null;
     }
 
     /** Returns the exception with which this leader makes callers wait for a release, or null if it takes writes. */

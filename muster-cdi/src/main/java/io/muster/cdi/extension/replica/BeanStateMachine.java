@@ -160,7 +160,7 @@ public final class BeanStateMachine
     private byte[] invoke(
             ReplicatedBean<?> bean, WriteMethod method, @Nullable Object[] arguments, ApplyContext context) {
         Object target = plain.of(bean);
-        ReplicaScope turn = new ReplicaScope(node, context.group(), context, context.time());
+        ReplicaScope turn = new ReplicaScope(node, context.group(), context, state.lastTime());
         try {
             beforeWrite(bean);
             Object returned = turn.run(() -> method.invoker().invoke(target, arguments));

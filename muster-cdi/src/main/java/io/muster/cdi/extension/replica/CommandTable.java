@@ -48,10 +48,10 @@ public final class CommandTable {
      * A write method and its bean.
      *
      * @param name see {@link #name}
-     * @param number see {@link #number}
+     * @param number see {@link #number}; boxed once, because each write uses it as a key
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Command(ReplicatedBean<?> bean, WriteMethod method, String name, int number, byte[] header) {}
+    record Command(ReplicatedBean<?> bean, WriteMethod method, String name, Integer number, byte[] header) {}
 
     /**
      * A command read from the log.
@@ -78,17 +78,15 @@ public final class CommandTable {
     private void add(ReplicatedBean<?> bean, WriteMethod write, String id) {
         Key key = new Key(bean.name(), id);
         String name = key.toString();
-        commands.put(
-                key,
-                new Command(bean, write, name, number(name), header(bean, id, 0).toByteArray()));
+        commands.put(key, new Command(bean, write, name, number(name), header(bean, id)));
     }
 
-    private static Packer header(ReplicatedBean<?> bean, String id, int argumentBytes) {
-        Packer out = new Packer(bean.name().length() + id.length() + argumentBytes + 16);
-        out.tuple(PARTS);
-        out.string(bean.name());
-        out.string(id);
-        return out;
+    private static byte[] header(ReplicatedBean<?> bean, String id) {
+        return Packer.pack(out -> {
+            out.tuple(PARTS);
+            out.string(bean.name());
+            out.string(id);
+        });
     }
 
     /** Encodes a call as a command with one of the ids of its method. */
@@ -98,10 +96,7 @@ public final class CommandTable {
             given = new @Nullable Object[arguments.length - 1];
             System.arraycopy(arguments, 0, given, 0, given.length);
         }
-        byte[] packed = method.arguments().encode(given);
-        Packer out = header(bean, id, packed.length);
-        out.binary(packed);
-        return out.toByteArray();
+        return method.arguments().encodeCall(bean.name(), id, given);
     }
 
     /**

@@ -72,7 +72,7 @@ final class GroupState {
         lastTime = time;
     }
 
-    void addApplied(int number, String command) {
+    void addApplied(Integer number, String command) {
         applied.putIfAbsent(number, command);
     }
 

@@ -73,7 +73,7 @@ public final class ResultCodec {
             if (codec != null && method instanceof BeanMethod.ReadMethod) {
                 return tagged(VALUE, codec.encodeCopy(value));
             }
-            return tagged(VALUE, codec == null ? new byte[0] : codec.encodeInAnyOrder(value));
+            return codec == null ? new byte[] {VALUE} : codec.encodeTagged(VALUE, value);
         } catch (NotEncodableException e) {
             // The same value is there on every replica, so this refusal is a result like any other.
             return failure(method, e);
@@ -94,6 +94,10 @@ public final class ResultCodec {
         return tagged(FAILURE, method.failures().encode(thrown, RestFailures.statusToStore(thrown)));
     }
 
+    private static byte[] body(byte[] outcome) {
+        return Arrays.copyOfRange(outcome, 1, outcome.length);
+    }
+
     private static byte[] tagged(byte tag, byte[] body) {
         byte[] bytes = new byte[body.length + 1];
         bytes[0] = tag;
@@ -110,17 +114,15 @@ public final class ResultCodec {
         if (outcome.length == 0) {
             throw new IllegalStateException("the result of " + method.where() + " at index " + index + " is empty");
         }
-        byte[] body = new byte[outcome.length - 1];
-        System.arraycopy(outcome, 1, body, 0, body.length);
         if (isFailure(outcome)) {
-            throw failure(method, body, index);
+            throw failure(method, body(outcome), index);
         }
         TypeCodec<Object> codec = method.result();
         try {
             if (codec != null && method instanceof BeanMethod.ReadMethod) {
-                return codec.decodeCopy(body);
+                return codec.decodeCopy(body(outcome));
             }
-            return codec == null ? null : codec.decodeInSameOrder(body, 0);
+            return codec == null ? null : codec.decodeInSameOrder(outcome, 1);
         } catch (MalformedValueException e) {
             String done = method instanceof BeanMethod.WriteMethod ? " was applied at index " + index : " has run";
             throw new ApplicationFailedException(
@@ -133,9 +135,7 @@ public final class ResultCodec {
     /** Returns whether an outcome is an exception of the application that {@link #open} cannot restore whole. */
     public static boolean isIncomplete(BeanMethod method, byte[] outcome) {
         return isFailure(outcome)
-                && method.failures()
-                        .loses(FailureCodec.summary(Arrays.copyOfRange(outcome, 1, outcome.length))
-                                .className());
+                && method.failures().loses(FailureCodec.summary(body(outcome)).className());
     }
 
     /** Whether the write has thrown. */

@@ -133,7 +133,7 @@ public final class CallRouter {
         }
         CommandResult result = attempt.returned();
         if (result != null) {
-            return open(bean, method, attempt, result);
+            return open(bean, method, attempt, result, result.bytes());
         }
         try {
             byte[] command = encode(call, bean, method, attempt);
@@ -141,10 +141,11 @@ public final class CallRouter {
         } catch (MusterException e) {
             throw attempt.failed(e);
         }
-        if (ResultCodec.isIncomplete(method, result.bytes())) {
+        byte[] outcome = result.bytes();
+        if (ResultCodec.isIncomplete(method, outcome)) {
             awaitCopy(group, result);
         }
-        return open(bean, method, attempt, result);
+        return open(bean, method, attempt, result, outcome);
     }
 
     /** Returns what a write returns while it is recorded. Interceptors may need a stage, and callers unbox. */
@@ -182,23 +183,23 @@ public final class CallRouter {
         }
     }
 
+    /** Returns or throws a result. {@code outcome} is a copy of its bytes. */
     private @Nullable Object open(
-            ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt, CommandResult result)
+            ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt, CommandResult result, byte[] outcome)
             throws Exception {
-        if (method.timed() && !ResultCodec.isFailure(result.bytes())) {
+        if (method.timed() && !ResultCodec.isFailure(outcome)) {
             attempt.returnedUnderTimeout(result);
         } else {
             attempt.answered();
         }
         try {
-            Throwable whole = ResultCodec.isFailure(result.bytes())
-                    ? Objects.requireNonNull(machines.get(bean.group()))
-                            .takeException(method, result.index(), result.bytes())
+            Throwable whole = ResultCodec.isFailure(outcome)
+                    ? Objects.requireNonNull(machines.get(bean.group())).takeException(method, result.index(), outcome)
                     : null;
             if (whole != null) {
                 throw whole;
             }
-            return ResultCodec.open(method, result.bytes(), result.index());
+            return ResultCodec.open(method, outcome, result.index());
         } catch (Exception | Error e) {
             throw e;
         } catch (Throwable e) {
@@ -239,7 +240,7 @@ public final class CallRouter {
             throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
         }
         try {
-            return open(bean, method, attempt, result);
+            return open(bean, method, attempt, result, result.bytes());
         } catch (Exception e) {
             throw new CompletionException(e);
         }
