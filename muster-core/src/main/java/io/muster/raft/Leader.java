@@ -72,10 +72,6 @@ final class Leader implements RoleState {
         return replication.compactionLimit(base);
     }
 
-    void sendToQuorumFirst(boolean enabled) {
-        replication.quorumFirst = enabled;
-    }
-
     List<Progress> peers() {
         return replication.peers();
     }
@@ -141,7 +137,6 @@ final class Leader implements RoleState {
         if (state.now() >= stepDownAt) {
             return stepDown();
         }
-        replication.sendDeferred();
         transfer.tick();
         reconfiguration.tick();
         if (state.now() >= beatAt) {
@@ -157,7 +152,7 @@ final class Leader implements RoleState {
         if (state.isQuiescent()) {
             return quiescence.due();
         }
-        boolean urgent = state.commit() > announcedCommit || transfer.underway() || replication.hasDeferred();
+        boolean urgent = state.commit() > announcedCommit || transfer.underway();
         return urgent ? state.now() : Math.min(beatAt, stepDownAt);
     }
 
@@ -227,7 +222,7 @@ final class Leader implements RoleState {
         }
         if (!entries.isEmpty()) {
             appendLocally(entries);
-            replication.sendNew();
+            replication.sendToAll();
         }
         return this;
     }
@@ -377,30 +372,32 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onReadIndex(Message.ReadIndex message) {
-        replication.sendDeferred();
         ask(message.from(), message.read(), message.lease());
         return this;
     }
 
     private void ask(long reader, long read, boolean byLease) {
         quiescence.wake();
-        reads.request(reader, read, byLease, reader == 0 ? this::startLocalRound : this::startRound);
+        reads.request(reader, read, byLease, () -> startReadRound(reader));
     }
 
     /**
-     * Starts a heartbeat round for the leader's own reads, and returns its number. Frequent rounds go only to the
-     * followers that confirmed the last one. The next tick asks all, so a failed follower delays a read by at most a
-     * tick.
+     * Starts a heartbeat round for a read, and returns its number. Frequent rounds go only to a quorum: to the follower
+     * that asks, or for the leader's own reads to the followers that confirmed the last round. The next tick asks all,
+     * so a failed follower delays a read by at most a tick.
      */
-    private long startLocalRound() {
-        if (!reads.countRound() || confirmedRound < round) {
+    private long startReadRound(long reader) {
+        boolean suffices = reader == 0
+                ? confirmedRound == round
+                : state.electorate().decidedBy(voter -> voter == reader || voter == state.config.self());
+        if (!reads.countRound() || !suffices) {
             return startRound();
         }
         round++;
         beatAt = Math.min(beatAt, state.now() + 1);
         boolean binding = lease.begins(round, state.now());
         for (Progress to : replication.peers()) {
-            if (to.prompt) {
+            if (reader == 0 ? to.prompt : to.peer == reader) {
                 beat(to, round, binding, false);
             }
         }

@@ -332,16 +332,6 @@ public final class Replica {
         return halted == null && roleState instanceof Leader && state.durability.durableIndex() < state.log.lastIndex();
     }
 
-    /**
-     * Sets whether this leader sends the entries that are proposed next only to a quorum at once. The other followers
-     * then get them at the next tick. Has no effect unless this replica leads.
-     */
-    public void sendToQuorumFirst(boolean enabled) {
-        if (roleState instanceof Leader leader) {
-            leader.sendToQuorumFirst(enabled);
-        }
-    }
-
     /** Returns the newest membership, committed or not. It is empty if none is known. */
     public Membership members() {
         return state.members();

@@ -20,10 +20,6 @@ final class Replication {
     private final ReplicaState state;
     private final List<Progress> peers = new ArrayList<>();
     private long request;
-    private boolean deferred;
-
-    /** Whether proposed entries go to a quorum first; see {@link Replica#sendToQuorumFirst}. */
-    boolean quorumFirst;
 
     Replication(ReplicaState state, long next) {
         this.state = state;
@@ -76,35 +72,7 @@ final class Replication {
         return null;
     }
 
-    /**
-     * Sends new entries. With {@code quorumFirst}, only the prompt followers get them now. The others get several
-     * batches at once from {@link #sendDeferred}, which saves their fsyncs.
-     */
-    void sendNew() {
-        if (!quorumFirst) {
-            sendToAll();
-            return;
-        }
-        deferred = true;
-        for (Progress each : peers) {
-            if (each.prompt) {
-                send(each);
-            }
-        }
-    }
-
-    boolean hasDeferred() {
-        return deferred;
-    }
-
-    void sendDeferred() {
-        if (deferred) {
-            sendToAll();
-        }
-    }
-
     void sendToAll() {
-        deferred = false;
         for (Progress each : peers) {
             send(each);
         }

@@ -409,20 +409,4 @@ class LeaderTest {
         long match = request.entries().getLast().index();
         return new Message.AppendReply(GROUP, 2, 1, request.term(), request.request(), true, match, EntryId.ZERO);
     }
-
-    @Test
-    void entriesForAQuorumFirstReachTheOtherFollowerAtTheNextTick() {
-        Probe leader = Probe.fresh(1).lead(2);
-        leader.receive(leader.ack(2, 1));
-        leader.receive(leader.ack(3, 1));
-        List<Proposal> one = List.of(new Proposal(1, EntryKind.COMMAND, Payload.wrap(new byte[4])));
-        leader.replica.sendToQuorumFirst(true);
-        for (int i = 0; i < 2; i++) {
-            List<Message.Append> first = messages(leader.step(new Input.Proposed(one)), Message.Append.class);
-            assertEquals(List.of(2L), first.stream().map(Message.Append::to).toList());
-        }
-        List<Message.Append> later = messages(leader.tick(1), Message.Append.class);
-        assertEquals(List.of(3L), later.stream().map(Message.Append::to).toList());
-        assertEquals(2, later.getFirst().entries().size());
-    }
 }

@@ -112,4 +112,27 @@ class ReadIndexTest {
                 List.of(new Effect.AnswerRead(5, 1)),
                 only(leader.receive(leader.beatReply(2, again.getFirst(), 1)), Effect.AnswerRead.class));
     }
+
+    @Test
+    void frequentReadsOfAFollowerAskOnlyThatFollower() {
+        Probe leader = Probe.fresh(1).lead(2);
+        leader.receive(leader.ack(2, 1));
+        long term = leader.replica.status().term();
+        for (int read = 1; read <= 4; read++) {
+            assertEquals(
+                    2,
+                    messages(
+                                    leader.receive(new Message.ReadIndex(GROUP, 3, 1, term, read, false)),
+                                    Message.Heartbeat.class)
+                            .size());
+        }
+        List<Effect> asked = leader.receive(new Message.ReadIndex(GROUP, 3, 1, term, 5, false));
+        List<Message.Heartbeat> few = messages(asked, Message.Heartbeat.class);
+        assertEquals(List.of(3L), few.stream().map(Message.Heartbeat::to).toList());
+        assertEquals(List.of(), messages(asked, Message.ReadIndexReply.class));
+        assertEquals(
+                5,
+                messages(leader.receive(leader.beatReply(3, few.getFirst(), 1)), Message.ReadIndexReply.class)
+                        .size());
+    }
 }

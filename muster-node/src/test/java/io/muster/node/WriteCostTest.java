@@ -12,13 +12,8 @@ import io.muster.node.fixture.PassingLog;
 import io.muster.node.fixture.WithCluster;
 import io.muster.raft.Write;
 import java.lang.management.ManagementFactory;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -126,36 +121,5 @@ class WriteCostTest extends WithCluster {
         Await.until("all have applied", () -> cluster.running().stream()
                 .allMatch(each -> each.status().appliedIndex() >= end));
         return threads.getTotalThreadAllocatedBytes() - before - (threads.getCurrentThreadAllocatedBytes() - submitted);
-    }
-
-    @Test
-    void callersThatWriteInALoopShareTheirFsyncs() throws Exception {
-        int callers = 16;
-        // The compiler must first shorten the gaps between the writes.
-        loop(callers, 300);
-        int least = Integer.MAX_VALUE;
-        // Each of the 400 rounds needs one fsync on each node. Without the hold it takes about five in all.
-        for (int attempt = 0; attempt < 5 && least > 4 * 400; attempt++) {
-            syncs.set(0);
-            loop(callers, 400);
-            least = Math.min(least, syncs.get());
-        }
-        assertTrue(least <= 4 * 400, "syncs: " + least);
-    }
-
-    private void loop(int callers, int writes) throws Exception {
-        Group group = leader.node().group(Cluster.GROUP);
-        WriteOptions options = WriteOptions.of(Cluster.TIMEOUT);
-        Callable<Boolean> caller = () -> {
-            for (int i = 0; i < writes; i++) {
-                group.call(new byte[16], options);
-            }
-            return true;
-        };
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Future<Boolean> each : threads.invokeAll(Collections.nCopies(callers, caller))) {
-                each.get();
-            }
-        }
     }
 }

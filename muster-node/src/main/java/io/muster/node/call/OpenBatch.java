@@ -4,7 +4,4 @@ package io.muster.node.call;
 public interface OpenBatch {
     /** Returns whether the event loop will find a queued write without being woken. */
     boolean collects();
-
-    /** Returns the record of the threads that write to the group in a loop. */
-    LoopingCallers loopingCallers();
 }

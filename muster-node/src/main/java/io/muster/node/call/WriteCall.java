@@ -48,8 +48,6 @@ public final class WriteCall extends Request implements Waiter {
     /** The span of a traced write as a W3C {@code traceparent}. It is set before the event loop gets the call. */
     public @Nullable String traceParent;
 
-    /** Whether the caller writes in a loop. It is set before the event loop gets the call. */
-    public boolean looping;
     // Whether the call has ended: 1 if so, otherwise 0. The thread that sets this flag first releases the call's
     // capacity in the CallLimiter, and only then completes the future. The capacity is therefore free again when the
     // caller makes its next call.

@@ -94,7 +94,7 @@ public final class GroupDriver {
         this.voids = new VoidProposer(this, sent, groupContext.node().self());
         this.timeOf = outlets::timeOf;
 
-        this.proposals = new ProposalBatcher(this::stamp, this::append);
+        this.proposals = new ProposalBatcher(this::stamp, this::step);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(),
                 groupContext.node(),
@@ -267,11 +267,6 @@ public final class GroupDriver {
             versions.mark(envelope);
         }
         return Envelope.stamp(envelope, groupContext.leaderMillis());
-    }
-
-    private void append(Input batch) {
-        replica.sendToQuorumFirst(proposals.isQuorumFirst());
-        step(batch);
     }
 
     private void reading(long index) {

@@ -27,8 +27,7 @@ final class GroupScheduler {
     private List<GroupDriver> busy = new ArrayList<>();
     private List<GroupDriver> finishing = new ArrayList<>();
     private final List<GroupDriver> added = new ArrayList<>();
-    // The groups that must run in the next iteration, which must begin soon.
-    private final List<GroupDriver> timed = new ArrayList<>();
+
     private int next;
 
     void add(GroupDriver group) {
@@ -54,7 +53,7 @@ final class GroupScheduler {
         mergeAdded();
         groups = Arrays.stream(groups).filter(each -> !each.equals(group)).toArray(GroupDriver[]::new);
         busy.remove(group);
-        timed.remove(group);
+
         next = 0;
         reindex();
     }
@@ -124,8 +123,7 @@ final class GroupScheduler {
      */
     long finish() {
         mergeAdded();
-        timed.forEach(GroupDriver::begin);
-        timed.clear();
+
         long term = 0;
         List<GroupDriver> all = busy;
         busy = finishing;
@@ -134,17 +132,10 @@ final class GroupScheduler {
             GroupDriver group = all.get(i);
             group.finish();
             due[group.schedulerIndex] = group.due();
-            if (group.proposals().needsTimer()) {
-                timed.add(group);
-            }
+
             term = Math.max(term, group.snapshot().status().term());
         }
         all.clear();
         return term;
-    }
-
-    /** Returns whether a group waits for a deadline that is nearer than a tick. */
-    boolean needsTimer() {
-        return !timed.isEmpty();
     }
 }

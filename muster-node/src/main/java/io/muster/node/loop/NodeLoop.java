@@ -43,9 +43,6 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private static final int RUNS = 64;
     private static final int HELD_MAX = 1 << 12;
 
-    /** The shortest wait that a selector supports. */
-    private static final long TIMER_NANOS = 1_000_000;
-
     /**
      * A message or a connection change that the transport has reported. The event loop queues these events, and
      * processes them only after it has advanced the groups' clocks to the current time.
@@ -318,8 +315,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     public void idle(long nowNanos) {
         wakeSignal.sleep();
         boolean nothing = events.isEmpty() && requests.isEmpty() && (router == null || router.isIdle());
-        long longest = Math.min(clock.untilNext(nowNanos), groups.needsTimer() ? TIMER_NANOS : Long.MAX_VALUE);
-        transport.poll(nothing ? longest : 0, this);
+        transport.poll(nothing ? clock.untilNext(nowNanos) : 0, this);
         wakeSignal.awake();
     }
 

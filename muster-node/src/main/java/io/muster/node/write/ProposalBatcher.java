@@ -3,11 +3,9 @@ package io.muster.node.write;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.call.LoopingCallers;
 import io.muster.node.call.OpenBatch;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Waiter;
-import io.muster.node.call.WriteCall;
 import io.muster.raft.Effect;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
@@ -29,19 +27,12 @@ import org.jspecify.annotations.Nullable;
  * <p>All proposals of one loop iteration become one append and one frame per follower. While the leader's disk syncs
  * the previous append, the batch stays open for up to one tick: its entries could not be applied any sooner.
  *
- * <p>A batch that has only writes of {@link LoopingCallers} also waits for the other looping callers.
- *
  * <p>A backup pauses the proposals for a few round trips. They wait here, within the limits on open calls.
  */
 @ConfinedTo("loop")
 public final class ProposalBatcher implements OpenBatch {
     private static final int BATCH_ENTRIES = 4096;
     private static final int BATCH_BYTES = 1 << 20;
-
-    /** The number of looping callers from which their batches go to a quorum first. */
-    private static final int QUORUM_FIRST_MIN = 4;
-
-    private record Accepted(EntryId id, Waiter waiter) {}
 
     private final BiFunction<EntryKind, byte[], Payload> stamp;
     private final Consumer<Input> replica;
@@ -58,17 +49,12 @@ public final class ProposalBatcher implements OpenBatch {
     private long syncingSince;
     private volatile boolean collects;
 
-    private final LoopingCallers looping = new LoopingCallers();
-    // The number of writes in the open batch whose callers are looping.
-    private int loopingWrites;
-    private boolean quorumFirst;
-    private boolean leads;
-    private long now;
     // The calls whose proposals the local Raft replica has not yet accepted or refused, oldest first. The replica
     // answers proposals in order, so each answer belongs to the call at the head of this queue.
     private final ArrayDeque<Waiter> asked = new ArrayDeque<>();
-    // Appended proposals in index order.
-    private final ArrayDeque<Accepted> accepted = new ArrayDeque<>();
+    // The appended proposals in index order, and their callers. Two queues save an object for each write.
+    private final ArrayDeque<EntryId> accepted = new ArrayDeque<>();
+    private final ArrayDeque<Waiter> awaiting = new ArrayDeque<>();
 
     /** Creates a batcher whose {@code stamp} adds the leader's part to an envelope. */
     public ProposalBatcher(BiFunction<EntryKind, byte[], Payload> stamp, Consumer<Input> replica) {
@@ -84,9 +70,7 @@ public final class ProposalBatcher implements OpenBatch {
 
         batch.add(new Proposal(++tokens, kind, stamp.apply(kind, envelope)));
         asked.addLast(waiter);
-        if (waiter instanceof WriteCall call && call.looping) {
-            loopingWrites++;
-        }
+
         batchBytes += envelope.length;
         if (batch.size() >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {
             flush();
@@ -134,8 +118,6 @@ public final class ProposalBatcher implements OpenBatch {
     public void updatePause(long now, boolean leads) {
         pauseRequested &= pauseEnd - now > 0;
         paused = pauseRequested && leads;
-        this.leads = leads;
-        this.now = now;
     }
 
     /**
@@ -146,9 +128,7 @@ public final class ProposalBatcher implements OpenBatch {
         if (!syncing || !collects) {
             syncingSince = tick;
         }
-        boolean expected = looping.areExpected(leads, waiting() > batch.size(), now);
-        boolean held = expected && loopingWrites == batch.size() && closed.isEmpty();
-        if (!held && (!syncing || syncingSince != tick)) {
+        if (!syncing || syncingSince != tick) {
             syncingSince = tick;
             flush();
         }
@@ -170,28 +150,11 @@ public final class ProposalBatcher implements OpenBatch {
         return collects;
     }
 
-    @Override
-    public LoopingCallers loopingCallers() {
-        return looping;
-    }
-
-    /** Returns whether {@link #flush} must be called again soon, even if no event arrives. */
-    public boolean needsTimer() {
-        return looping.needsTimer();
-    }
-
-    /** Returns whether the batch that is being passed to the Raft replica may go to a quorum first. */
-    public boolean isQuorumFirst() {
-        return quorumFirst;
-    }
-
     private void flush() {
-        // Every other write commits with the fastest of all followers.
-        quorumFirst = closed.isEmpty() && loopingWrites == batch.size() && loopingWrites >= QUORUM_FIRST_MIN;
+
         if (!batch.isEmpty()) {
             closed.addLast(batch);
-            looping.appended(loopingWrites, now);
-            loopingWrites = 0;
+
             closedBytes += batchBytes;
             batch = new ArrayList<>(batch.size());
             batchBytes = 0;
@@ -203,7 +166,8 @@ public final class ProposalBatcher implements OpenBatch {
     }
 
     public void accepted(Effect.Accepted effect) {
-        accepted.addLast(new Accepted(effect.id(), asked.removeFirst()));
+        accepted.addLast(effect.id());
+        awaiting.addLast(asked.removeFirst());
     }
 
     /**
@@ -225,13 +189,14 @@ public final class ProposalBatcher implements OpenBatch {
         @Nullable Waiter[] waiters = new @Nullable Waiter[entries.size()];
         long first = entries.get(0).index();
         long last = first + waiters.length - 1;
-        while (!accepted.isEmpty() && accepted.peekFirst().id.index() <= last) {
-            Accepted next = accepted.removeFirst();
-            int at = (int) (next.id.index() - first);
-            if (at >= 0 && entries.get(at).term() == next.id.term()) {
-                waiters[at] = next.waiter;
+        while (!accepted.isEmpty() && accepted.peekFirst().index() <= last) {
+            EntryId next = accepted.removeFirst();
+            Waiter waiter = awaiting.removeFirst();
+            int at = (int) (next.index() - first);
+            if (at >= 0 && entries.get(at).term() == next.term()) {
+                waiters[at] = waiter;
             } else {
-                lost.accept(next.waiter);
+                lost.accept(waiter);
             }
         }
         return waiters;
@@ -243,7 +208,8 @@ public final class ProposalBatcher implements OpenBatch {
      */
     public void leadershipEnded(Consumer<Waiter> lost) {
         while (!accepted.isEmpty()) {
-            lost.accept(accepted.removeFirst().waiter);
+            accepted.removeFirst();
+            lost.accept(awaiting.removeFirst());
         }
     }
 

@@ -6,12 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.muster.CommandId;
 import io.muster.apply.Envelope;
-import io.muster.node.call.CallFuture;
-import io.muster.node.call.LoopingCallers;
 import io.muster.node.call.RemoteCall;
 import io.muster.node.call.Waiter;
-import io.muster.node.call.WriteCall;
-import io.muster.node.env.NodeEnvironment;
 import io.muster.raft.Effect;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
@@ -141,110 +137,5 @@ class ProposalBatcherTest {
         assertEquals(List.of(appended), lost);
         assertSame(asked, proposals.refused(), "it has its own answer to come");
         assertEquals(0, proposals.waiting());
-    }
-
-    private void proposeLooping(int number) {
-        byte[] envelope = envelope(number, 8);
-        WriteCall call = new WriteCall(
-                1,
-                new WriteCall.Options(EntryKind.COMMAND, envelope, new CommandId(1, number), null, true, 0, true, null),
-                new CallFuture<>(NodeEnvironment.REAL),
-                null);
-        call.looping = true;
-        proposals.propose(call, EntryKind.COMMAND, envelope);
-    }
-
-    private List<Integer> batchesAt(long now, boolean leads) {
-        proposals.updatePause(now, leads);
-        proposals.flush(false, 0);
-        return given.stream().map(each -> each.proposals().size()).toList();
-    }
-
-    /** Appends the writes of two looping callers, and collects that of a third. */
-    private void holdOneWrite() {
-        proposeLooping(1);
-        proposeLooping(2);
-        batchesAt(0, true);
-        accept(1, 1, 1);
-        accept(2, 2, 1);
-        proposeLooping(3);
-        assertEquals(List.of(2), batchesAt(0, true));
-    }
-
-    private void commitTwo() {
-        proposals.taken(List.of(entry(1, 1), entry(2, 1)), lost::add);
-    }
-
-    @Test
-    void loopingCallersShareOneBatchAndOnlyTheLastWakesTheLoop() {
-        holdOneWrite();
-        commitTwo();
-        proposeLooping(4);
-        assertEquals(true, proposals.loopingCallers().arrived());
-        assertEquals(List.of(2), batchesAt(1, true));
-        proposeLooping(5);
-        assertEquals(false, proposals.loopingCallers().arrived());
-        assertEquals(List.of(2, 3), batchesAt(2, true));
-    }
-
-    @Test
-    void writeOfAnyOtherCallerIsNeverHeld() {
-        holdOneWrite();
-        propose(4);
-        assertEquals(List.of(2, 2), batchesAt(0, true));
-    }
-
-    @Test
-    void callersWhoseLoopHasEndedAreAwaitedBriefly() {
-        holdOneWrite();
-        assertEquals(false, proposals.needsTimer());
-        commitTwo();
-        batchesAt(7, true);
-        assertEquals(true, proposals.needsTimer());
-        assertEquals(List.of(2), batchesAt(6 + LoopingCallers.RETURN_NANOS, true));
-        assertEquals(List.of(2, 1), batchesAt(7 + LoopingCallers.RETURN_NANOS, true));
-    }
-
-    @Test
-    void holdEndsWithoutACommit() {
-        holdOneWrite();
-        assertEquals(List.of(2, 1), batchesAt(LoopingCallers.HOLD_NANOS, true));
-    }
-
-    @Test
-    void holdEndsWithTheLeadership() {
-        holdOneWrite();
-        assertEquals(List.of(2, 1), batchesAt(0, false));
-    }
-
-    @Test
-    void onlyALongRunOfImmediateWritesToOneGroupIsALoop() {
-        LoopingCallers callers = proposals.loopingCallers();
-        long now = 0;
-        for (int i = 0; i < 100; i++) {
-            now += LoopingCallers.GAP_NANOS + 1;
-            assertEquals(false, callers.begin(now));
-            callers.end(now);
-        }
-        for (int i = 1; i <= 100; i++) {
-            assertEquals(i >= LoopingCallers.STREAK, callers.begin(now));
-            callers.end(now);
-        }
-        assertEquals(false, new LoopingCallers().begin(now));
-    }
-
-    @Test
-    void onlyABatchOfManyLoopingCallersGoesToAQuorumFirst() {
-        for (int i = 1; i <= 4; i++) {
-            proposeLooping(i);
-        }
-        batchesAt(0, true);
-        assertEquals(true, proposals.isQuorumFirst());
-        for (int i = 5; i <= 8; i++) {
-            proposeLooping(i);
-        }
-        propose(9);
-        batchesAt(0, true);
-        assertEquals(false, proposals.isQuorumFirst());
     }
 }
