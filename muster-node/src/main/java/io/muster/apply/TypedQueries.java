@@ -43,6 +43,12 @@ public final class TypedQueries {
         public Answer decode(byte[] result) {
             return new Answer(result, null);
         }
+
+        @Override
+        public boolean needsCaller(Answer result) {
+            // A transferred exception lacks its cause.
+            return TypedResults.isFailure(result.bytes);
+        }
     }
 
     @SuppressWarnings("unchecked") // The codecs enforce both types.
@@ -65,13 +71,13 @@ public final class TypedQueries {
         if (answer.thrown != null) {
             throw TypedResults.<RuntimeException>rethrow(answer.thrown);
         }
-        return (A) answers.open(answer.bytes);
+        return (A) answers.openCopy(answer.bytes);
     }
 
     /** Answers another node under the shared lock, or returns null if this build does not know all of the query. */
     byte @Nullable [] answer(byte[] encoded) {
         Object query;
-        try (Losses losses = Losses.record()) {
+        try (Losses losses = Losses.recordAlsoInJson()) {
             query = queries.decode(encoded);
             if (query == null || !losses.names().isEmpty()) {
                 return null;
@@ -90,7 +96,7 @@ public final class TypedQueries {
 
     private Answer run(Object query) {
         try {
-            return new Answer(answers.value(handler.query(query)), null);
+            return new Answer(answers.copy(handler.query(query)), null);
         } catch (Exception e) {
             return new Answer(new byte[0], e);
         }

@@ -49,10 +49,36 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
         }
     }
 
+    /**
+     * Encodes the answer of a query. It is not stored, so unlike a result it keeps the order of a sorted collection.
+     */
+    byte[] copy(@Nullable Object value) {
+        try {
+            return tagged(VALUE, values == null ? new byte[0] : values.encodeCopy(value));
+        } catch (NotEncodableException e) {
+            return failure(e);
+        }
+    }
+
+    /** Like {@link #open}, for what {@link #copy} has encoded. */
+    @Nullable
+    Object openCopy(byte[] bytes) {
+        return values != null && bytes.length > 0 && bytes[0] == VALUE
+                ? values.decodeCopy(Arrays.copyOfRange(bytes, 1, bytes.length))
+                : open(bytes);
+    }
+
+    static boolean isFailure(byte[] bytes) {
+        return bytes.length > 0 && bytes[0] == FAILURE;
+    }
+
     byte[] failure(Throwable thrown) {
-        byte[] body = failures.encode(thrown);
+        return tagged(FAILURE, failures.encode(thrown));
+    }
+
+    private static byte[] tagged(byte tag, byte[] body) {
         byte[] bytes = new byte[body.length + 1];
-        bytes[0] = FAILURE;
+        bytes[0] = tag;
         System.arraycopy(body, 0, bytes, 1, body.length);
         return bytes;
     }
@@ -67,7 +93,7 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
         if (bytes.length > 0 && bytes[0] == VALUE) {
             return values == null ? null : values.decodeInSameOrder(bytes, 1);
         }
-        if (bytes.length == 0 || bytes[0] != FAILURE) {
+        if (!isFailure(bytes)) {
             throw new ApplicationFailedException(
                     owner.getName(), "its result has an unknown format; another node may run a different version");
         }

@@ -160,8 +160,12 @@ public final class StateField {
         return () -> digestOf(frozen);
     }
 
-    /** Returns the number of elements that {@link #freezeDigest} hashes at once. */
+    /**
+     * Returns the number of elements that {@link #freezeDigest} hashes at once. Those of primitive arrays are cheap.
+     */
     long elementsHashedAtOnce(Object instance) {
-        return isHashedLater(instance) ? 0 : ValueCount.knownSize(codec.shape(), getter.get(instance));
+        Object value = getter.get(instance);
+        boolean primitives = value != null && value.getClass().isArray() && !(value instanceof Object[]);
+        return primitives || isHashedLater(instance) ? 0 : ValueCount.knownSize(codec.shape(), value);
     }
 }

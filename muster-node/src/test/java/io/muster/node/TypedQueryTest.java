@@ -22,7 +22,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +90,15 @@ class TypedQueryTest {
         @Override
         public String query(PageOfEdition page) {
             return page.edition() + " of " + pages.size();
+        }
+    }
+
+    static final class Index extends Pages implements QueryHandler<Notes, SortedMap<Integer, String>> {
+        @Override
+        public SortedMap<Integer, String> query(Notes all) {
+            SortedMap<Integer, String> lastFirst = new TreeMap<>(Comparator.reverseOrder());
+            lastFirst.putAll(pages);
+            return lastFirst;
         }
     }
 
@@ -168,6 +180,16 @@ class TypedQueryTest {
     void aQueryThatTheMemberKnowsOnlyInPartRunsOnACopy() {
         member(new OldBook()).write(2, TIMEOUT);
         assertEquals("second of 2", client(new NewBook()).query(LINEARIZABLE, new PageOfEdition(0, "second")));
+    }
+
+    @Test
+    void aSortedAnswerKeepsItsOrder() {
+        Group member = member(new Index());
+        member.write(3, TIMEOUT);
+        for (Group group : List.of(member, client(new Index()))) {
+            SortedMap<Integer, String> answer = group.query(LINEARIZABLE, new Notes());
+            assertEquals(List.of(2, 1, 0), List.copyOf(answer.keySet()));
+        }
     }
 
     @Test

@@ -46,6 +46,7 @@ class FirstDigestTest implements ComparedState {
 
     static final class Table implements StateMachine<Integer, Void> {
         final List<Row> rows = new ArrayList<>();
+        final byte[] cheap = new byte[300_000];
 
         @Override
         public Void apply(Integer count, ApplyContext context) {

@@ -71,7 +71,7 @@ public final class RemoteReads {
         }
         try {
             @Nullable Object[] arguments;
-            try (Losses losses = Losses.record()) {
+            try (Losses losses = Losses.recordAlsoInJson()) {
                 arguments = target.arguments.decode(in.binary());
                 if (!losses.names().isEmpty()) {
                     return null;
