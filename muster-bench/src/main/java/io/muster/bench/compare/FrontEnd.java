@@ -11,9 +11,10 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A pipelined TCP server in front of a node's asynchronous API, and its client.
@@ -60,7 +61,7 @@ final class FrontEnd {
     private void serve(Socket socket) throws Exception {
         socket.setTcpNoDelay(true);
         Semaphore replies = new Semaphore(0);
-        AtomicBoolean failed = new AtomicBoolean();
+        AtomicInteger failed = new AtomicInteger();
         OutputStream out = socket.getOutputStream();
         Thread writer = Thread.ofPlatform().name("front-end-out").daemon().start(() -> reply(out, replies, failed));
         try {
@@ -71,7 +72,7 @@ final class FrontEnd {
                 CompletableFuture<?> call = command.length == 0 ? node.readAsync() : node.writeAsync(command);
                 var unused = call.whenComplete((result, failure) -> {
                     if (failure != null) {
-                        failed.set(true);
+                        failed.incrementAndGet();
                     }
                     replies.release();
                 });
@@ -81,13 +82,17 @@ final class FrontEnd {
         }
     }
 
-    private static void reply(OutputStream out, Semaphore replies, AtomicBoolean failed) {
+    private static void reply(OutputStream out, Semaphore replies, AtomicInteger failed) {
         byte[] bytes = new byte[BUFFER];
         try {
             while (true) {
                 replies.acquire();
                 int count = 1 + replies.drainPermits();
-                bytes[0] = (byte) (failed.getAndSet(false) ? 1 : 0);
+                bytes = count > bytes.length ? new byte[count] : bytes;
+                int failures = Math.min(count, failed.get());
+                failed.addAndGet(-failures);
+                Arrays.fill(bytes, 0, failures, (byte) 1);
+                Arrays.fill(bytes, failures, count, (byte) 0);
                 out.write(bytes, 0, count);
             }
         } catch (InterruptedException | IOException connectionEnded) {

@@ -50,12 +50,13 @@ public final class RateComparison {
     }
 
     private final Map<Entrant, ProcessCluster> clusters = new EnumMap<>(Entrant.class);
-    private final RateTable table = new RateTable();
+    private final RateTable table;
     private final Path directory;
     private final Delays delays;
     private final List<Load> loads;
 
-    private RateComparison(Path directory, List<Load> loads) throws IOException {
+    private RateComparison(Path directory, List<Entrant> entrants, List<Load> loads) throws IOException {
+        this.table = new RateTable(entrants);
         this.directory = directory;
         this.delays = new Delays(directory);
         this.loads = loads;
@@ -75,6 +76,7 @@ public final class RateComparison {
         List<Entrant> entrants = new ArrayList<>(Entrant.parse(args.length > 3 ? args[3] : "bean,jgroups,jraft,floor"));
         RateComparison comparison = new RateComparison(
                 directory,
+                entrants,
                 args.length > 4
                         ? Arrays.stream(args[4].toUpperCase(Locale.ROOT).split(",", -1))
                                 .map(Load::valueOf)

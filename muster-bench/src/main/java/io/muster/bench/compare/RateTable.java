@@ -11,6 +11,11 @@ final class RateTable {
     private record Row(int round, Entrant entrant, Load load, int rate) {}
 
     private final List<Row> rows = new ArrayList<>();
+    private final List<Entrant> entrants;
+
+    RateTable(List<Entrant> entrants) {
+        this.entrants = entrants.stream().sorted().toList();
+    }
 
     void add(int round, Entrant entrant, Load load, int rate) {
         rows.add(new Row(round, entrant, load, rate));
@@ -27,8 +32,7 @@ final class RateTable {
 
     /** Returns a table of the rates, and one of the bean's ratios. */
     String format(List<Load> loads) {
-        List<Entrant> entrants =
-                rows.stream().map(Row::entrant).distinct().sorted().toList();
+
         StringBuilder text = new StringBuilder("| Requests per second |");
         entrants.forEach(entrant -> text.append(' ').append(entrant.title()).append(" |"));
         text.append("\n|---|").append("---:|".repeat(entrants.size()));
@@ -55,7 +59,7 @@ final class RateTable {
     }
 
     private Results.Series ratios(Load load, Predicate<Entrant> others) {
-        long expected = of(load, others).map(Row::entrant).distinct().count();
+        long expected = entrants.stream().filter(others).count();
         List<Double> ratios = new ArrayList<>();
         of(load, Entrant.BEAN::equals).forEach(own -> {
             List<Row> round =
@@ -69,7 +73,7 @@ final class RateTable {
         return new Results.Series(ratios);
     }
 
-    private Stream<Row> of(Load load, Predicate<Entrant> entrants) {
-        return rows.stream().filter(row -> row.round > 0 && row.load == load && entrants.test(row.entrant));
+    private Stream<Row> of(Load load, Predicate<Entrant> systems) {
+        return rows.stream().filter(row -> row.round > 0 && row.load == load && systems.test(row.entrant));
     }
 }
