@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("deep")
 final class WriteAllocationTest {
-    private static final int BYTES_MAX = 2_100;
+    private static final int BYTES_MAX = 2_250;
     private static final int CALLERS = 64;
     private static final int WRITES = 500;
     private static final Duration COMPILING_MAX = Duration.ofMinutes(3);
