@@ -1,6 +1,8 @@
 package io.muster.cdi.extension.validation;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,13 +12,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallChain {
     private final @Nullable CallChain caller;
+    /** The instruction of the caller that makes this call. */
+    private final int calledAt;
+
     private final Class<?> type;
     private final String method;
     private final boolean reviewed;
     private final Map<Callee, CallChain> callees = new HashMap<>();
 
     /** One instruction of the last method in a chain. */
-    record Site(CallChain chain, int index) {}
+    record Site(CallChain chain, int index) {
+        /** Returns the calls that lead to this instruction, the outermost first, and then the instruction itself. */
+        List<Site> path() {
+            List<Site> path = chain.caller == null ? new ArrayList<>() : new Site(chain.caller, chain.calledAt).path();
+            path.add(this);
+            return path;
+        }
+    }
 
     private record Callee(int index, Class<?> type, String method, boolean reviewed) {}
 
@@ -26,8 +38,13 @@ public final class CallChain {
      * @param method the name and descriptor
      * @param reviewed whether non-determinism is accepted in this method and its callees
      */
-    CallChain(@Nullable CallChain caller, Class<?> type, String method, boolean reviewed) {
+    CallChain(Class<?> type, String method, boolean reviewed) {
+        this(null, -1, type, method, reviewed);
+    }
+
+    private CallChain(@Nullable CallChain caller, int calledAt, Class<?> type, String method, boolean reviewed) {
         this.caller = caller;
+        this.calledAt = calledAt;
         this.type = type;
         this.method = method;
         this.reviewed = reviewed;
@@ -37,7 +54,7 @@ public final class CallChain {
     CallChain then(int index, Class<?> owner, String callee, boolean calleeReviewed) {
         return callees.computeIfAbsent(
                 new Callee(index, owner, callee, calleeReviewed),
-                key -> new CallChain(this, owner, callee, reviewed || calleeReviewed));
+                key -> new CallChain(this, index, owner, callee, reviewed || calleeReviewed));
     }
 
     Class<?> type() {

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
+import io.muster.bytecode.MethodBody;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
@@ -39,6 +40,7 @@ final class DataFlow {
     private final ApplicationClasses application;
     private final boolean entersWrites;
     private final Heap heap = new Heap();
+    private final ChangeOrder order = new ChangeOrder();
     private final FieldModel fields;
     private final JdkModel jdk = new JdkModel(this, heap);
     private final Map<Visit, Value> visited = new HashMap<>();
@@ -82,13 +84,15 @@ final class DataFlow {
      * @param reached for each input that reaches state or result, what it reaches
      * @param neverAccepted the inputs that come from a field with which no earlier release deployed a bean
      * @param thrown the classes of the exceptions that the code creates and does not catch
+     * @param order the places of those exceptions and of the changes
      */
     record Findings(
             Map<String, String> changes,
             Set<Nondeterminism> sources,
             Map<Nondeterminism, String> reached,
             Set<Nondeterminism> neverAccepted,
-            Set<Class<?>> thrown) {}
+            Set<Class<?>> thrown,
+            ChangeOrder order) {}
 
     /**
      * A call from outside the analyzed code.
@@ -143,7 +147,6 @@ final class DataFlow {
     Findings analyze(List<Entry> entries) throws IOException {
         List<CallChain> chains = entries.stream()
                 .map(entry -> new CallChain(
-                        null,
                         entry.owner(),
                         entry.method(),
                         ApplicationClasses.isReviewed(application.bean())
@@ -169,7 +172,7 @@ final class DataFlow {
         } while (version != heap.version() + fields.version());
         sources.removeIf(source -> reseeds && source.kind() == Kind.RANDOM_FIELD);
         reached.keySet().removeIf(this::isOverwritten);
-        return new Findings(changes, sources, reached, fields.neverAccepted(), escaping);
+        return new Findings(changes, sources, reached, fields.neverAccepted(), escaping, order);
     }
 
     /** Returns the result of the last call that was analyzed. */
@@ -211,7 +214,7 @@ final class DataFlow {
         for (HeapObject object : target.objects()) {
             if (object instanceof HeapObject.State(String field)) {
                 changes.putIfAbsent(field, operation + " in " + context.site().chain());
-                reachesState(context, value.dependingOn(target), field);
+                reachesState(context, value.dependingOn(target), field, operation);
             } else if (object instanceof HeapObject.Held(Field field)) {
                 fields.changed().add(field);
             } else if (!context.site().chain().reviewed()) {
@@ -230,7 +233,8 @@ final class DataFlow {
         return setsCalendar && source.kind() == Kind.CALENDAR;
     }
 
-    void reachesState(Context context, Value value, String field) {
+    void reachesState(Context context, Value value, String field, String operation) {
+        order.onChange(context.site(), field, operation);
         reaches(value.dependingOn(context.condition()), "the state field " + field);
     }
 
@@ -244,6 +248,7 @@ final class DataFlow {
             for (HeapObject object : exception.objects()) {
                 if (object instanceof HeapObject.Local created && created.type() != null) {
                     escaping.add(created.type());
+                    order.onThrow(context.site(), created.type());
                 }
             }
         }
@@ -400,9 +405,9 @@ final class DataFlow {
             for (int i = 0; i < parameters.size(); i++) {
                 slots.addAll(Collections.nCopies(Descriptor.slots(parameters.get(i)), arguments.get(receivers + i)));
             }
-            returned = new MethodInterpreter(
-                            this, application.files().file(chain.type()).body(method), chain, context)
-                    .run(slots);
+            MethodBody body = application.files().file(chain.type()).body(method);
+            order.onMethod(chain, body);
+            returned = new MethodInterpreter(this, body, chain, context).run(slots);
             visited.put(visit, returned);
         }
         return returned;

@@ -141,7 +141,7 @@ final class FieldModel {
             changed.add(field);
         } else if (isBean(holder) && isState(holder, field)) {
             // CodeCheck reports such an assignment in a read.
-            flow.reachesState(context, value, name(field));
+            flow.reachesState(context, value, name(field), "an assignment");
         } else if (Modifier.isTransient(field.getModifiers())) {
             flow.heap().store(holder, slot(field), value.dependingOn(context.condition()));
         } else {

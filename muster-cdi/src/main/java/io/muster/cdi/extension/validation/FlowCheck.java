@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
@@ -13,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Reports reads that change the contents of state (problem 1120) and non-deterministic writes (1121 and 1122). */
+/**
+ * Reports reads that change the contents of state (problem 1120), non-deterministic writes (1121 and 1122), and writes
+ * that throw after a change (1133).
+ */
 final class FlowCheck {
     static final String ACCEPT = ". If it is safe, annotate the method with @DeterminismReviewed(\"why\")";
 
@@ -59,7 +63,25 @@ final class FlowCheck {
      */
     void writes(boolean onlyWarn, boolean ownStorage) {
         for (Method write : table.writes().values()) {
-            write(write, onlyWarn, ownStorage);
+            analyze(write, true).ifPresent(findings -> {
+                report(table.where(write), findings, onlyWarn, ownStorage);
+                reportLateException(write, findings);
+            });
+        }
+    }
+
+    private void reportLateException(Method write, Findings findings) {
+        Write options = write.getAnnotation(Write.class);
+        if (options == null || !options.rollback()) {
+            findings.order()
+                    .lateException()
+                    .ifPresent(text -> problems.warning(
+                            1133,
+                            table.where(write),
+                            text
+                                    + ". Unlike a transaction, a write keeps the changes before its"
+                                    + " exception. Check before the first change, or use @Write(rollback = true)"
+                                    + ACCEPT));
         }
     }
 

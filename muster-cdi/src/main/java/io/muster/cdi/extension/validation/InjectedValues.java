@@ -141,7 +141,7 @@ final class InjectedValues {
 
     /** The chain is a placeholder: the source is reported where a write loads it. */
     private static Value source(Kind kind, String what) {
-        CallChain container = new CallChain(null, BeanContainer.class, "inject()", false);
+        CallChain container = new CallChain(BeanContainer.class, "inject()", false);
         return new Value(Set.of(), Set.of(new Nondeterminism(kind, what, container)));
     }
 

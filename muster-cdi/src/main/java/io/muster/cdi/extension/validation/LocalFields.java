@@ -135,7 +135,7 @@ final class LocalFields {
     private Map<Field, Value> construct(Class<?> type) {
         Map<Field, Value> values = new HashMap<>();
         DataFlow flow = flow();
-        CallChain.Site site = new CallChain.Site(new CallChain(null, type, "<init>()V", false), -1);
+        CallChain.Site site = new CallChain.Site(new CallChain(type, "<init>()V", false), -1);
         Value instance = Value.of(new HeapObject.Local(site, type));
         TypeVariables variables = new TypeVariables(type);
         try {

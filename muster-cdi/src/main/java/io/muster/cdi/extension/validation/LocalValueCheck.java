@@ -199,7 +199,7 @@ public final class LocalValueCheck {
             return;
         }
         DataFlow flow = local.flow();
-        CallChain caller = new CallChain(null, bean.javaClass(), "call()", false);
+        CallChain caller = new CallChain(bean.javaClass(), "call()", false);
         TypeVariables variables = new TypeVariables(bean.javaClass());
         List<Value> arguments = new ArrayList<>();
         for (Type declared : write.getGenericParameterTypes()) {

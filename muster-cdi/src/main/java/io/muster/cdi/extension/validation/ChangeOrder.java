@@ -1,0 +1,117 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.cdi.extension.validation.CallChain.Site;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Finds an exception that a write can throw after it has changed the state. {@link DataFlow} reports the places of
+ * both.
+ *
+ * <p>Two places are compared in the innermost method that leads to both. The exception follows the change if that
+ * method's control flow leads from one to the other.
+ */
+final class ChangeOrder {
+    /** These operations say by their result whether they have changed anything. */
+    private static final Pattern CONDITIONAL = Pattern.compile(
+            "\\w*Set\\.add|\\w+\\.(putIfAbsent|remove\\w*|poll\\w*|replace|compareAndSet|computeIfPresent)");
+
+    private record Change(String field, String operation) {}
+
+    private final Map<CallChain, MethodBody> bodies = new HashMap<>();
+    private final Map<Site, Change> changes = new LinkedHashMap<>();
+    private final Map<Site, Class<?>> exceptions = new LinkedHashMap<>();
+
+    void onMethod(CallChain chain, MethodBody body) {
+        bodies.put(chain, body);
+    }
+
+    void onChange(Site site, String field, String operation) {
+        if (!site.chain().reviewed()) {
+            changes.putIfAbsent(site, new Change(field, operation));
+        }
+    }
+
+    void onThrow(Site site, Class<?> exception) {
+        // An Error voids the write, so its changes do not stay.
+        if (Exception.class.isAssignableFrom(exception)) {
+            exceptions.putIfAbsent(site, exception);
+        }
+    }
+
+    /** Describes the first exception that can follow a change. */
+    Optional<String> lateException() {
+        for (Map.Entry<Site, Class<?>> thrown : exceptions.entrySet()) {
+            for (Map.Entry<Site, Change> change : changes.entrySet()) {
+                if (follows(thrown.getKey(), change.getKey(), change.getValue())) {
+                    return Optional.of("can throw " + thrown.getValue().getSimpleName() + " in "
+                            + thrown.getKey().chain() + " after it has changed "
+                            + change.getValue().field());
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean follows(Site thrown, Site changed, Change change) {
+        List<Site> toThrow = thrown.path();
+        List<Site> toChange = changed.path();
+        for (int depth = 0; depth < Math.min(toThrow.size(), toChange.size()); depth++) {
+            Site from = toChange.get(depth);
+            Site to = toThrow.get(depth);
+            MethodBody body = bodies.get(from.chain());
+            if (body == null || !from.chain().equals(to.chain())) {
+                return false;
+            }
+            boolean reportsNoChange = depth == toChange.size() - 1
+                    && CONDITIONAL.matcher(change.operation()).matches()
+                    && isDecidedNext(body, from.index(), to.index());
+            if (!reportsNoChange && leads(body, from.index(), to.index())) {
+                return true;
+            }
+            if (from.index() != to.index()) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    private static boolean leads(MethodBody body, int from, int to) {
+        BitSet reached = new BitSet();
+        Deque<Integer> open = new ArrayDeque<>(body.instructions().get(from).successors());
+        while (!open.isEmpty()) {
+            int at = open.remove();
+            if (!reached.get(at)) {
+                reached.set(at);
+                open.addAll(body.instructions().get(at).successors());
+            }
+        }
+        return reached.get(to);
+    }
+
+    /** Returns whether the first branch after an instruction leads straight to another, and no loop repeats them. */
+    private static boolean isDecidedNext(MethodBody body, int from, int to) {
+        List<Instruction> code = body.instructions();
+        int branch = nextBranch(code, from);
+        return !leads(body, from, from)
+                && code.get(branch).successors().stream().anyMatch(next -> next <= to && to <= nextBranch(code, next));
+    }
+
+    /** Returns the end of the straight code that begins at an instruction. */
+    private static int nextBranch(List<Instruction> code, int from) {
+        int at = from;
+        while (code.get(at).successors().equals(List.of(at + 1))) {
+            at++;
+        }
+        return at;
+    }
+}
