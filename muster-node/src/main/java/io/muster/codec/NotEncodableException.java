@@ -79,9 +79,4 @@ public final class NotEncodableException extends RuntimeException {
     public String reason() {
         return reason;
     }
-
-    /** Returns advice on how to make the type or value encodable. */
-    public String advice() {
-        return advice;
-    }
 }

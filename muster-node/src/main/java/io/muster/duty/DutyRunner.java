@@ -105,8 +105,7 @@ public final class DutyRunner implements Worker {
         return ended;
     }
 
-    @Override
-    public boolean alive() {
+    boolean alive() {
         return thread.isAlive();
     }
 

@@ -27,9 +27,6 @@ public interface Worker {
      */
     CompletableFuture<?> ended();
 
-    /** Returns whether the worker has started and has not stopped. */
-    boolean alive();
-
     /**
      * Returns the nanoseconds for which this worker's current loop iteration has run without making progress, or 0 if
      * the worker is idle. See {@link Duty#stalledNanos}.

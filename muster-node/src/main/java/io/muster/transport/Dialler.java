@@ -199,9 +199,4 @@ final class Dialler {
         dial.notBefore = table.now;
         table.wakeAt(table.now);
     }
-
-    /** Resets the retry back-off of an outbound connection after its handshake has succeeded. */
-    void succeeded(Dial dial) {
-        dial.succeeded();
-    }
 }

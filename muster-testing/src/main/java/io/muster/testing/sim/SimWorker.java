@@ -275,8 +275,7 @@ final class SimWorker implements Worker {
         return closed;
     }
 
-    @Override
-    public boolean alive() {
+    boolean alive() {
         return started && !ended;
     }
 
