@@ -82,25 +82,26 @@
   <subpackage name="duty">
     <disallow pkg="io.muster"/>
   </subpackage>
-  <!-- Disk and wire share one record format. -->
+  <!-- The node's layers are storage, API, codec, transport and runtime. Storage is the lowest, and sees no other. -->
   <subpackage name="record">
-    <allow pkg="io.muster.(duty|raft)" regex="true" exact-match="true"/>
-    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.(record|raft)" regex="true" exact-match="true"/>
+    <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="log">
-    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi)" regex="true" exact-match="true"/>
-    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.(platform|record|raft)" regex="true" exact-match="true"/>
+    <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="snapshot">
-    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|log)" regex="true" exact-match="true"/>
-    <allow pkg="io.muster" exact-match="true"/>
+    <allow pkg="io.muster.(platform|record|raft|log)" regex="true" exact-match="true"/>
+    <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="wire">
     <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|codec)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="codec">
-    <allow pkg="io.muster.(duty|raft|spi|bytecode)" regex="true" exact-match="true"/>
+    <disallow pkg="io.muster.duty"/>
+    <allow pkg="io.muster.(spi|bytecode)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <!-- Applying an entry is a function of the log, shared by the node and the simulator. -->
@@ -228,11 +229,20 @@
       <allow pkg="io.muster.node.(env|peer|call|divergence|standing|state|loop|groups|resync|voiding)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="admin">
+      <disallow pkg="io.muster.node.(bootstrap|shutdown)" regex="true"/>
+      <disallow pkg="io.muster.node" exact-match="true"/>
+    </subpackage>
+    <subpackage name="shutdown">
+      <disallow pkg="io.muster.node.(admin|backup|bootstrap)" regex="true"/>
+      <disallow pkg="io.muster.node" exact-match="true"/>
+    </subpackage>
     <subpackage name="components">
-      <disallow pkg="io.muster.node.(backup|bootstrap)" regex="true"/>
+      <disallow pkg="io.muster.node.(admin|backup|bootstrap|shutdown)" regex="true"/>
       <disallow pkg="io.muster.node" exact-match="true"/>
     </subpackage>
     <subpackage name="backup">
+      <disallow pkg="io.muster.node.(admin|shutdown)" regex="true"/>
       <disallow pkg="io.muster.node" exact-match="true"/>
       <!-- The format lies below the storage. -->
       <subpackage name="format">

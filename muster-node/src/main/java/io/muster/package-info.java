@@ -3,6 +3,8 @@
  * It reaches the runtime only through {@code io.muster.spi}.
  *
  * <p>This package is public API.
+ *
+ * <p>This package belongs to the node's API layer.
  */
 @NullMarked
 package io.muster;

@@ -2,7 +2,7 @@ package io.muster.cdi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 
@@ -13,6 +13,6 @@ class PlumbingFramesTest {
         Method isPlumbing = Class.forName("io.muster.service.workflow.internal.StackTraces")
                 .getDeclaredMethod("isPlumbing", String.class);
         isPlumbing.setAccessible(true);
-        assertEquals(true, isPlumbing.invoke(null, Members.class.getName()));
+        assertEquals(true, isPlumbing.invoke(null, ClassMembers.class.getName()));
     }
 }

@@ -12,7 +12,7 @@
  *   <li>{@link io.muster.bytecode.MethodFingerprints}: everything that can change what one method does.
  * </ul>
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any release. It belongs to the node's codec layer.
  */
 @NullMarked
 package io.muster.bytecode;

@@ -32,14 +32,14 @@ final class BlankInstances {
      * Returns a factory for a class whose constructor takes its builder, as Lombok's {@code @SuperBuilder} generates
      * it. Returns null for any other class.
      */
-    static Access.@Nullable Factory ofBuilder(Class<?> type) {
+    static MemberAccess.@Nullable Factory ofBuilder(Class<?> type) {
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
             Class<?>[] parameters = constructor.getParameterTypes();
             Method builder = parameters.length == 1 ? builderMethod(type, parameters[0]) : null;
             if (builder != null) {
-                Access.Factory make = Access.factory(constructor);
-                Access.Factory newBuilder = Access.factory(builder);
-                Access.Factory built = arguments -> make.make(newBuilder.make());
+                MemberAccess.Factory make = MemberAccess.factory(constructor);
+                MemberAccess.Factory newBuilder = MemberAccess.factory(builder);
+                MemberAccess.Factory built = arguments -> make.make(newBuilder.make());
                 try {
                     built.make();
                     return built;
@@ -63,7 +63,7 @@ final class BlankInstances {
      * Returns a factory that runs no constructor of the class, as deserialization does. Returns null if the class has a
      * transient field, which would stay uninitialized, or if the runtime lacks the module {@code jdk.unsupported}.
      */
-    static Access.@Nullable Factory withoutConstructor(Class<?> type) {
+    static MemberAccess.@Nullable Factory withoutConstructor(Class<?> type) {
         for (Class<?> at = type; at != null; at = at.getSuperclass()) {
             for (Field field : at.getDeclaredFields()) {
                 if (Modifier.isTransient(field.getModifiers()) && !Modifier.isStatic(field.getModifiers())) {

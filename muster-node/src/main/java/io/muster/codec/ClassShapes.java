@@ -28,7 +28,7 @@ final class ClassShapes {
         this.builder = builder;
     }
 
-    Shape<?> ofRecord(Resolved type, Place place) {
+    Shape<?> ofRecord(Resolved type, SignaturePath place) {
         Class<?> raw = type.raw();
         RecordShape shape = new RecordShape(raw, builder.subclasses());
         builder.share(type, shape);
@@ -40,20 +40,20 @@ final class ClassShapes {
                         .path();
                 Shape<Object> inner = argument(component, component.getGenericType(), type, path);
                 members.add(new Members.Member(
-                                Names.of(component.getName(), component),
-                                Access.getter(component.getAccessor()),
+                                StoredNames.of(component.getName(), component),
+                                MemberAccess.getter(component.getAccessor()),
                                 null,
                                 inner)
                         .sensitiveIf(component.isAnnotationPresent(Sensitive.class))
                         .withField(
                                 Restorer.isContainer(inner)
-                                        ? Access.getter(raw.getDeclaredField(component.getName()))
+                                        ? MemberAccess.getter(raw.getDeclaredField(component.getName()))
                                         : null));
             }
             checkNames(raw, members, place);
             Class<?>[] parameters =
                     Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
-            shape.complete(members, Access.factory(raw.getDeclaredConstructor(parameters)));
+            shape.complete(members, MemberAccess.factory(raw.getDeclaredConstructor(parameters)));
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         } catch (NoSuchMethodException | NoSuchFieldException e) {
@@ -69,12 +69,12 @@ final class ClassShapes {
         return json != null ? json : builder.shape(type, owner, path);
     }
 
-    private boolean needsArguments(Resolved type, Place place) {
+    private boolean needsArguments(Resolved type, SignaturePath place) {
         return lacksPlainConstructor(type.raw()) && byBuilder(type, place) == null;
     }
 
     /** Returns the factory of a class that can be created only from its builder, or null for any other class. */
-    private Access.@Nullable Factory byBuilder(Resolved type, Place place) {
+    private MemberAccess.@Nullable Factory byBuilder(Resolved type, SignaturePath place) {
         if (!lacksPlainConstructor(type.raw())) {
             return null;
         }
@@ -100,13 +100,13 @@ final class ClassShapes {
      * Finishes building the codec of a class that is decoded like a record, through a constructor that takes all its
      * fields.
      */
-    private Shape<Object> construct(Resolved type, Place place, RecordShape shape) {
+    private Shape<Object> construct(Resolved type, SignaturePath place, RecordShape shape) {
         Class<?> raw = type.raw();
         List<OwnedField> owned = new ArrayList<>(OwnedField.of(type, place, f -> true, builder));
         MatchingConstructor match = MatchingConstructor.find(
                 raw, owned.stream().map(OwnedField::field).toList());
         owned.sort(Comparator.comparing(
-                each -> Names.of(each.field().getName(), each.field()).stored()));
+                each -> StoredNames.of(each.field().getName(), each.field()).stored()));
         try {
             List<Members.Member> members = new ArrayList<>();
             for (OwnedField each : owned) {
@@ -117,7 +117,10 @@ final class ClassShapes {
                         each.owner(),
                         each.place(place).path());
                 members.add(new Members.Member(
-                                Names.of(field.getName(), field), Access.getter(field), Access.setter(field), inner)
+                                StoredNames.of(field.getName(), field),
+                                MemberAccess.getter(field),
+                                MemberAccess.setter(field),
+                                inner)
                         .sensitiveIf(match != null && match.isSensitive(field)));
             }
             if (match == null) {
@@ -141,7 +144,7 @@ final class ClassShapes {
         return shape;
     }
 
-    Shape<?> ofObject(Resolved type, Place place) {
+    Shape<?> ofObject(Resolved type, SignaturePath place) {
         if (needsArguments(type, place)) {
             RecordShape shape = new RecordShape(type.raw(), builder.subclasses());
             builder.share(type, shape);
@@ -152,11 +155,11 @@ final class ClassShapes {
         return fill(type, place, shape);
     }
 
-    private Shape<Object> fill(Resolved type, Place place, ObjectShape shape) {
+    private Shape<Object> fill(Resolved type, SignaturePath place, ObjectShape shape) {
         Class<?> raw = type.raw();
-        Access.Factory factory = byBuilder(type, place);
+        MemberAccess.Factory factory = byBuilder(type, place);
         try {
-            factory = factory == null ? Access.factory(raw.getDeclaredConstructor()) : factory;
+            factory = factory == null ? MemberAccess.factory(raw.getDeclaredConstructor()) : factory;
         } catch (InaccessibleObjectException e) {
             return closed(raw, place);
         } catch (NoSuchMethodException e) {
@@ -174,9 +177,9 @@ final class ClassShapes {
                 Field field = owned.field();
                 allFinal &= Modifier.isFinal(field.getModifiers());
                 members.add(new Members.Member(
-                                Names.of(field.getName(), field),
-                                Access.getter(field),
-                                Access.setter(field),
+                                StoredNames.of(field.getName(), field),
+                                MemberAccess.getter(field),
+                                MemberAccess.setter(field),
                                 owned.shape(builder, place))
                         .sensitiveIf(field.isAnnotationPresent(Sensitive.class)));
             }
@@ -193,7 +196,7 @@ final class ClassShapes {
     }
 
     /** Reports fields that have the same name as a superclass field. The members must be sorted by name. */
-    private void checkDistinct(Class<?> raw, List<Members.Member> members, Place place) {
+    private void checkDistinct(Class<?> raw, List<Members.Member> members, SignaturePath place) {
         for (int i = 1; i < members.size(); i++) {
             if (members.get(i).name().equals(members.get(i - 1).name())) {
                 builder.problem(
@@ -205,18 +208,18 @@ final class ClassShapes {
         }
     }
 
-    private void checkNames(Class<?> raw, List<Members.Member> members, Place place) {
-        Names.check(
+    private void checkNames(Class<?> raw, List<Members.Member> members, SignaturePath place) {
+        StoredNames.check(
                 members.stream().map(Members.Member::names).toList(), RemovedMembers.droppedBy(raw), builder, place);
     }
 
-    private Shape<Object> closed(Class<?> raw, Place place) {
+    private Shape<Object> closed(Class<?> raw, SignaturePath place) {
         String open = "Add 'opens " + raw.getPackageName() + "' to the module-info of " + raw.getModule();
         return builder.problem(
                 CodecProblem.Kind.NOT_ENCODABLE, place, raw.getSimpleName() + " is closed to reflection", open);
     }
 
-    Shape<?> ofSealed(Resolved type, Place place) {
+    Shape<?> ofSealed(Resolved type, SignaturePath place) {
         SumShape shape = new SumShape(type.raw());
         builder.share(type, shape);
         Map<Class<?>, Shape<Object>> variants = new LinkedHashMap<>();
@@ -232,12 +235,12 @@ final class ClassShapes {
                         "Rename one: the encoding identifies them by name");
             }
         }
-        Names.check(variants.keySet().stream().map(Names::of).toList(), Set.of(), builder, place);
+        StoredNames.check(variants.keySet().stream().map(StoredNames::of).toList(), Set.of(), builder, place);
         shape.complete(variants);
         return shape;
     }
 
-    private void collect(Resolved parent, Place place, Map<Class<?>, Shape<Object>> variants) {
+    private void collect(Resolved parent, SignaturePath place, Map<Class<?>, Shape<Object>> variants) {
         if (!Modifier.isAbstract(parent.raw().getModifiers())) {
             // This shape is not shared, because other references to the type mean all its variants.
             variants.put(
@@ -252,7 +255,7 @@ final class ClassShapes {
             }
             try {
                 Resolved resolved = parent.permitted(permitted);
-                Place at = place.into(parent.raw().getSimpleName(), resolved.toString());
+                SignaturePath at = place.into(parent.raw().getSimpleName(), resolved.toString());
                 if (permitted.isSealed() && !permitted.isEnum()) {
                     collect(resolved, at, variants);
                 } else {

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class ConstructorRestore {
     private final Class<?> type;
     private final Members members;
-    private final Access.Factory factory;
+    private final MemberAccess.Factory factory;
     private final List<Field> fields;
 
     /** Creates an instance. {@code fields} has the field of each member, or is empty if they cannot be assigned. */
-    ConstructorRestore(Class<?> type, Members members, Access.Factory factory, List<Field> fields) {
+    ConstructorRestore(Class<?> type, Members members, MemberAccess.Factory factory, List<Field> fields) {
         this.type = type;
         this.members = members;
         this.factory = factory;
@@ -40,7 +40,8 @@ final class ConstructorRestore {
             made = construct(values);
         } catch (RuntimeException e) {
             // A write may have brought the object into a state in which it cannot be constructed.
-            Access.Factory blank = type.isRecord() || !all(stored) ? null : BlankInstances.withoutConstructor(type);
+            MemberAccess.Factory blank =
+                    type.isRecord() || !all(stored) ? null : BlankInstances.withoutConstructor(type);
             if (blank == null) {
                 throw e;
             }
@@ -48,7 +49,7 @@ final class ConstructorRestore {
         }
         for (int i = 0; assigns && i < fields.size(); i++) {
             Members.Member member = members.member(i);
-            Access.Setter setter = member.setter();
+            MemberAccess.Setter setter = member.setter();
             if (setter != null
                     && stored[i]
                     && !keeps(restorer, i, member.getter().get(made), values[i])) {

@@ -16,20 +16,20 @@ final class EnumShape<E extends Enum<E>> implements Shape<E> {
     private final byte[][] packedNames;
     private final long[] digests;
 
-    EnumShape(Class<E> type, ShapeBuilder builder, Place place) {
+    EnumShape(Class<E> type, ShapeBuilder builder, SignaturePath place) {
         this.type = type;
         E[] constants = type.getEnumConstants();
         packedNames = new byte[constants.length][];
         digests = new long[constants.length];
-        Map<String, Names> declared = new TreeMap<>();
+        Map<String, StoredNames> declared = new TreeMap<>();
         for (Field field : type.getDeclaredFields()) {
             if (field.isEnumConstant()) {
-                declared.put(field.getName(), Names.of(field.getName(), field));
+                declared.put(field.getName(), StoredNames.of(field.getName(), field));
             }
         }
-        Names.check(declared.values(), Set.of(), builder, place);
+        StoredNames.check(declared.values(), Set.of(), builder, place);
         for (E constant : constants) {
-            Names names = declared.getOrDefault(constant.name(), Names.of(constant.name()));
+            StoredNames names = declared.getOrDefault(constant.name(), StoredNames.of(constant.name()));
             names.accepted().forEach(name -> byName.put(name, constant));
             packedNames[constant.ordinal()] = Members.packed(names.stored());
             digests[constant.ordinal()] = Digests.of(names.stored());

@@ -40,7 +40,7 @@ final class FailureType {
      * #MESSAGE} or {@link #CAUSE}.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Rebuilder(Access.Factory factory, int[] sources, int fieldCount) {}
+    private record Rebuilder(MemberAccess.Factory factory, int[] sources, int fieldCount) {}
 
     private FailureType(Class<?> type, Members fields, List<Rebuilder> rebuilders, boolean whole) {
         this.whole = whole;
@@ -56,7 +56,7 @@ final class FailureType {
      */
     static FailureType build(
             Codecs codecs, Class<?> type, String where, List<CodecProblem> problems, boolean allocates) {
-        Place place = new Place(where, "").into("throws " + type.getSimpleName(), "");
+        SignaturePath place = new SignaturePath(where, "").into("throws " + type.getSimpleName(), "");
         List<Members.Member> members = new ArrayList<>();
         List<Class<?>> types = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -72,7 +72,10 @@ final class FailureType {
                 if (supported) {
                     String name = owned.field().getName();
                     members.add(new Members.Member(
-                            Names.of(name), Access.getter(owned.field()), Access.setter(owned.field()), shape));
+                            StoredNames.of(name),
+                            MemberAccess.getter(owned.field()),
+                            MemberAccess.setter(owned.field()),
+                            shape));
                     types.add(owned.field().getType());
                 }
             }
@@ -123,7 +126,7 @@ final class FailureType {
                     ? 0
                     : (int) Arrays.stream(sources).filter(s -> s >= 0).count();
             if (sources != null && count > 0) {
-                found.add(new Rebuilder(Access.factory(constructor), sources, count));
+                found.add(new Rebuilder(MemberAccess.factory(constructor), sources, count));
             }
         }
         found.sort(Comparator.comparingInt(Rebuilder::fieldCount).reversed());
@@ -138,7 +141,7 @@ final class FailureType {
             Constructor<?> constructor = type.getDeclaredConstructor(parameters);
             // The module system denies access to non-public constructors of the JDK.
             if (Modifier.isPublic(constructor.getModifiers()) || !UnsupportedTypes.isPlatform(type)) {
-                found.add(new Rebuilder(Access.factory(constructor), sources, 0));
+                found.add(new Rebuilder(MemberAccess.factory(constructor), sources, 0));
             }
         } catch (NoSuchMethodException e) {
             // The caller tries the next signature.
@@ -248,7 +251,7 @@ final class FailureType {
         try {
             Throwable made = (Throwable) rebuilder.factory().make(arguments);
             for (int i = 0; values != null && i < taken.length; i++) {
-                Access.Setter setter = fields.member(i).setter();
+                MemberAccess.Setter setter = fields.member(i).setter();
                 if (!taken[i] && setter != null) {
                     setter.set(made, values[i]);
                 }

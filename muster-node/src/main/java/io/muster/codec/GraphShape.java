@@ -17,7 +17,7 @@ record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
      * Returns the encoder of an {@code @ObjectGraph} field. If no serializer is installed or it rejects the field,
      * reports the problem to the builder and returns a placeholder that must not be used.
      */
-    static Shape<Object> of(Field field, Place place, ShapeBuilder builder) {
+    static Shape<Object> of(Field field, SignaturePath place, ShapeBuilder builder) {
         GraphSerializer serializer =
                 ServiceLoader.load(GraphSerializer.class).findFirst().orElse(null);
         if (serializer == null) {
@@ -37,7 +37,7 @@ record GraphShape(GraphSerializer.Codec codec) implements Shape<Object> {
         }
     }
 
-    private static Shape<Object> refused(String reason, String advice, Place place, ShapeBuilder builder) {
+    private static Shape<Object> refused(String reason, String advice, SignaturePath place, ShapeBuilder builder) {
         builder.problem(CodecProblem.Kind.NOT_ENCODABLE, place, reason, advice);
         return builder.shape(byte[].class, null, place.path());
     }

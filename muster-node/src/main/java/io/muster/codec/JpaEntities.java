@@ -13,7 +13,7 @@ final class JpaEntities {
 
     private JpaEntities() {}
 
-    static void check(Class<?> type, Place place) {
+    static void check(Class<?> type, SignaturePath place) {
         if (Stream.of(type.getAnnotations())
                         .anyMatch(annotation ->
                                 ANNOTATIONS.contains(annotation.annotationType().getName()))

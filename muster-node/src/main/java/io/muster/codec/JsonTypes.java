@@ -27,7 +27,7 @@ final class JsonTypes {
                 || CONFIGURED.contains(type.getName().replace('$', '.'));
     }
 
-    Shape<Object> shape(Resolved resolved, Place place, ShapeBuilder builder) {
+    Shape<Object> shape(Resolved resolved, SignaturePath place, ShapeBuilder builder) {
         Type type = typeOf(resolved);
         JsonMembers members = new JsonMembers(JsonLibraries.isTree(resolved.raw()) ? Object.class : type);
         String reason = resolved + " is stored as JSON, and ";

@@ -69,11 +69,13 @@ record MatchingConstructor(Constructor<?> constructor, List<Field> fields) {
      * Returns a factory that calls this constructor, given the field values in the order of {@code order}. If the
      * constructor changes a value, the factory sets the field back, so that decoding never alters the data.
      */
-    Access.Factory factory(List<Field> order) {
-        Access.Factory make = Access.factory(constructor);
+    MemberAccess.Factory factory(List<Field> order) {
+        MemberAccess.Factory make = MemberAccess.factory(constructor);
         int[] sources = fields.stream().mapToInt(order::indexOf).toArray();
-        List<Access.Getter> getters = order.stream().map(Access::getter).toList();
-        List<Access.Setter> setters = order.stream().map(Access::setter).toList();
+        List<MemberAccess.Getter> getters =
+                order.stream().map(MemberAccess::getter).toList();
+        List<MemberAccess.Setter> setters =
+                order.stream().map(MemberAccess::setter).toList();
         return values -> {
             @Nullable Object[] arguments = new @Nullable Object[sources.length];
             for (int i = 0; i < sources.length; i++) {

@@ -34,7 +34,7 @@ final class Members {
     private final long added;
 
     /** The getters of the members that are encoded as a {@code long}, which most rows have many of; else null. */
-    private final Access.@Nullable LongGetter[] numbers;
+    private final MemberAccess.@Nullable LongGetter[] numbers;
 
     /**
      * A field or record component, with its names, its accessors and the encoder of its type.
@@ -42,14 +42,18 @@ final class Members {
      * @param field reads the collection or map of a record component without its accessor; null for other members
      */
     record Member(
-            Names names,
+            StoredNames names,
             Packed packed,
-            Access.Getter getter,
-            Access.@Nullable Setter setter,
+            MemberAccess.Getter getter,
+            MemberAccess.@Nullable Setter setter,
             Shape<Object> shape,
             boolean sensitive,
-            Access.@Nullable Getter field) {
-        Member(Names names, Access.Getter getter, Access.@Nullable Setter setter, Shape<Object> shape) {
+            MemberAccess.@Nullable Getter field) {
+        Member(
+                StoredNames names,
+                MemberAccess.Getter getter,
+                MemberAccess.@Nullable Setter setter,
+                Shape<Object> shape) {
             this(
                     names,
                     new Packed(Members.packed(names.stored()), Digests.of(names.stored())),
@@ -64,7 +68,7 @@ final class Members {
             return new Member(names, packed, getter, setter, shape, annotated, field);
         }
 
-        Member withField(Access.@Nullable Getter direct) {
+        Member withField(MemberAccess.@Nullable Getter direct) {
             return new Member(names, packed, getter, setter, shape, sensitive, direct);
         }
 
@@ -90,10 +94,10 @@ final class Members {
             throw new IllegalArgumentException(owner + " has an added component after the 64th: use a nested record");
         }
         this.added = added.isEmpty() ? 0 : added.toLongArray()[0];
-        this.numbers = new Access.@Nullable LongGetter[list.length];
+        this.numbers = new MemberAccess.@Nullable LongGetter[list.length];
         for (int i = 0; i < list.length; i++) {
 
-            if (LONG.equals(list[i].shape()) && list[i].getter() instanceof Access.LongGetter number) {
+            if (LONG.equals(list[i].shape()) && list[i].getter() instanceof MemberAccess.LongGetter number) {
                 numbers[i] = number;
             }
             for (String name : list[i].names().accepted()) {
@@ -150,7 +154,7 @@ final class Members {
             Member member = list[i];
             out.raw(member.packed().bytes());
             try {
-                Access.LongGetter number = numbers[i];
+                MemberAccess.LongGetter number = numbers[i];
                 if (number != null && tracker == null) {
                     out.integer(number.unboxed(target));
                     continue;
@@ -158,7 +162,7 @@ final class Members {
                 Object value = member.getter().get(target);
 
                 Object there = initial == null ? null : member.getter().get(initial);
-                Access.Getter field = member.field();
+                MemberAccess.Getter field = member.field();
                 if (tracker != null && field != null && value != null) {
                     tracker.behindAccessor(field.get(target));
                 }
@@ -186,7 +190,7 @@ final class Members {
     }
 
     private boolean isDefault(int index, Object target) {
-        Access.LongGetter number = numbers[index];
+        MemberAccess.LongGetter number = numbers[index];
         return number != null
                 ? number.unboxed(target) == 0
                 : isDefault(list[index], list[index].getter().get(target));
@@ -206,7 +210,7 @@ final class Members {
         long sum = 0;
         for (int i = 0; i < list.length; i++) {
             Member member = list[i];
-            Access.LongGetter number = numbers[i];
+            MemberAccess.LongGetter number = numbers[i];
             if (number != null) {
                 long value = number.unboxed(target);
                 sum += value == 0 && has(added, i)
@@ -239,7 +243,7 @@ final class Members {
     /** Assigns decoded values to the members that have setters, and returns {@code target}. */
     Object set(Object target, @Nullable Object[] values) {
         for (int i = 0; i < values.length; i++) {
-            Access.Setter setter = list[i].setter();
+            MemberAccess.Setter setter = list[i].setter();
             if (setter != null) {
                 setter.set(target, values[i]);
             }
@@ -340,7 +344,7 @@ final class Members {
     /** Copies all members that have setters between two instances of the class. */
     void copy(Object from, Object to) {
         for (Member member : list) {
-            Access.Setter setter = member.setter();
+            MemberAccess.Setter setter = member.setter();
             if (setter != null) {
                 setter.set(to, member.getter().get(from));
             }

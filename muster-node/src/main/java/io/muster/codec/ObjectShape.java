@@ -18,7 +18,7 @@ final class ObjectShape implements Shape<Object> {
     private final Class<?> type;
     private final Subclasses subclasses;
     private Members members;
-    private Access.Factory factory;
+    private MemberAccess.Factory factory;
     /**
      * A newly constructed instance of the class, never modified. The encoder inspects it to learn which collections the
      * constructor will create during decoding. Null until first use; racing threads may each create one.
@@ -50,7 +50,7 @@ final class ObjectShape implements Shape<Object> {
         };
     }
 
-    void complete(List<Members.Member> fields, Access.Factory constructor, boolean allFinal) {
+    void complete(List<Members.Member> fields, MemberAccess.Factory constructor, boolean allFinal) {
         finalFields = allFinal;
         members = new Members(type.getSimpleName(), fields, new RemovedMembers(type));
         factory = constructor;

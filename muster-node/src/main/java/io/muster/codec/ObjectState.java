@@ -37,7 +37,7 @@ public final class ObjectState {
     static ObjectState build(Codecs codecs, Class<?> type, Predicate<Field> isState, String where) {
         List<StateField> fields = new ArrayList<>();
         List<CodecProblem> problems = new ArrayList<>();
-        Place place = new Place(where, type.getSimpleName());
+        SignaturePath place = new SignaturePath(where, type.getSimpleName());
         ShapeBuilder search = codecs.builder();
         List<OwnedField> found = OwnedField.of(new Resolved(type, List.of()), place, isState, search);
         codecs.keep(search, problems);
@@ -76,11 +76,11 @@ public final class ObjectState {
             }
         }
         ShapeBuilder check = codecs.builder();
-        Map<String, List<Names>> byOwner = new TreeMap<>();
+        Map<String, List<StoredNames>> byOwner = new TreeMap<>();
         fields.forEach(field -> byOwner.computeIfAbsent(field.owner().stored(), owner -> new ArrayList<>())
                 .add(field.names()));
-        byOwner.values().forEach(names -> Names.check(names, RemovedMembers.droppedBy(type), check, place));
-        Names.check(fields.stream().map(StateField::owner).distinct().toList(), Set.of(), check, place);
+        byOwner.values().forEach(names -> StoredNames.check(names, RemovedMembers.droppedBy(type), check, place));
+        StoredNames.check(fields.stream().map(StateField::owner).distinct().toList(), Set.of(), check, place);
         codecs.keep(check, problems);
         fields.sort(Comparator.comparing(StateField::storedId));
         return new ObjectState(type, fields, problems, codecs);

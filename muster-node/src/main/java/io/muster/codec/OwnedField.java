@@ -18,11 +18,11 @@ record OwnedField(Resolved owner, Field field) {
         return owner.raw().getSimpleName() + "." + field.getName();
     }
 
-    Place place(Place object) {
+    SignaturePath place(SignaturePath object) {
         return object.into(id(), "");
     }
 
-    Shape<Object> shape(ShapeBuilder builder, Place object) {
+    Shape<Object> shape(ShapeBuilder builder, SignaturePath object) {
         Shape<Object> json = builder.jsonShape(
                 field, field.getGenericType(), owner, place(object).path());
         return json != null
@@ -32,7 +32,7 @@ record OwnedField(Resolved owner, Field field) {
     }
 
     /** Returns the fields of a class and its superclasses, except static, transient and synthetic ones. */
-    static List<OwnedField> of(Resolved type, Place place, Predicate<Field> wanted, ShapeBuilder builder) {
+    static List<OwnedField> of(Resolved type, SignaturePath place, Predicate<Field> wanted, ShapeBuilder builder) {
         List<OwnedField> fields = new ArrayList<>();
         Resolved at = type;
         while (at != null && at.raw() != Object.class) {

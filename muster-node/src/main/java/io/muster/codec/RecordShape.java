@@ -32,7 +32,7 @@ final class RecordShape implements Shape<Object> {
     private final BitSet added = new BitSet();
     private boolean mutable;
     private Members members;
-    private Access.Factory factory;
+    private MemberAccess.Factory factory;
     private ConstructorRestore restore;
 
     // The cached result of isPlain(), or null. Racing threads may compute it twice.
@@ -58,12 +58,12 @@ final class RecordShape implements Shape<Object> {
         restore = new ConstructorRestore(type, members, factory, List.of());
     }
 
-    void complete(List<Members.Member> components, Access.Factory canonical) {
+    void complete(List<Members.Member> components, MemberAccess.Factory canonical) {
         complete(components, canonical, List.of());
     }
 
     /** Completes the codec of a class. {@code fields} has the field of each member. */
-    void complete(List<Members.Member> components, Access.Factory canonical, List<Field> fields) {
+    void complete(List<Members.Member> components, MemberAccess.Factory canonical, List<Field> fields) {
         members = new Members(name, components, removed, added);
         factory = canonical;
         restore = new ConstructorRestore(type, members, canonical, fields);

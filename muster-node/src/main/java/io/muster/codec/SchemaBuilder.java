@@ -86,7 +86,8 @@ final class SchemaBuilder {
 
     private int sum(SumShape sum) {
         SortedMap<String, Shape<?>> shapes = new TreeMap<>();
-        sum.variants().forEach((type, shape) -> Names.of(type).accepted().forEach(name -> shapes.put(name, shape)));
+        sum.variants()
+                .forEach((type, shape) -> StoredNames.of(type).accepted().forEach(name -> shapes.put(name, shape)));
         return complete(sum, add(CommandSchema.SUM, sum.name(), 0, new TreeMap<>()), shapes);
     }
 

@@ -91,7 +91,7 @@ final class ShapeBuilder {
         }
         try {
             Resolved resolved = Resolved.of(type, owner.scope());
-            return json.shape(resolved, new Place(path, resolved.toString()), this);
+            return json.shape(resolved, new SignaturePath(path, resolved.toString()), this);
         } catch (Resolved.OpenTypeException reportedByTheUsualPath) {
             return null;
         }
@@ -111,7 +111,7 @@ final class ShapeBuilder {
         return fresh;
     }
 
-    Shape<Object> problem(CodecProblem.Kind kind, Place place, String reason, String advice) {
+    Shape<Object> problem(CodecProblem.Kind kind, SignaturePath place, String reason, String advice) {
         if (problems.size() < PROBLEMS_MAX) {
             problems.add(new CodecProblem(kind, place.full(), reason, advice));
         }
@@ -142,11 +142,11 @@ final class ShapeBuilder {
             String reason = Objects.requireNonNullElse(e.getMessage(), "open type");
             return problem(
                     CodecProblem.Kind.OPEN_TYPE,
-                    new Place(path, Resolved.print(type)),
+                    new SignaturePath(path, Resolved.print(type)),
                     reason,
                     "Name every type argument");
         }
-        Place place = new Place(path, resolved.toString());
+        SignaturePath place = new SignaturePath(path, resolved.toString());
         if (!hasModel) {
             checkOrder(resolved, place);
         }
@@ -154,7 +154,7 @@ final class ShapeBuilder {
     }
 
     /** Reports a sorted collection whose keys have no natural order. It could be encoded, but not decoded. */
-    private void checkOrder(Resolved type, Place place) {
+    private void checkOrder(Resolved type, SignaturePath place) {
         if (Containers.isSorted(type.raw())
                 && !type.arguments().isEmpty()
                 && !Comparable.class.isAssignableFrom(type.arguments().get(0).raw())) {
@@ -170,14 +170,14 @@ final class ShapeBuilder {
     /**
      * Returns the encoder and decoder of a generic type's argument at the given index, such as a list's element type.
      */
-    private Shape<Object> argument(Resolved type, int index, Place place) {
+    private Shape<Object> argument(Resolved type, int index, SignaturePath place) {
         Resolved argument = type.arguments().get(index);
         checkOrder(argument, place);
         return shape(argument, place);
     }
 
     @SuppressWarnings("unchecked")
-    Shape<Object> shape(Resolved type, Place place) {
+    Shape<Object> shape(Resolved type, SignaturePath place) {
         Shape<?> found = Scalars.of(type.raw());
         if (found == null) {
             found = foreign.get(type.raw());
@@ -203,7 +203,7 @@ final class ShapeBuilder {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private Shape<?> compose(Resolved type, Place place) {
+    private Shape<?> compose(Resolved type, SignaturePath place) {
         Class<?> raw = type.raw();
         if (json != null) {
             JpaEntities.check(raw, place);
@@ -261,18 +261,18 @@ final class ShapeBuilder {
 
     /** Returns the shape of a map entry, which is that of a record with the components key and value. */
     @SuppressWarnings("NullAway") // an entry may hold null
-    private Shape<?> entry(Resolved type, Place place) {
+    private Shape<?> entry(Resolved type, SignaturePath place) {
         RecordShape shape = new RecordShape(type.raw(), subclasses);
         boolean immutable = type.raw() == AbstractMap.SimpleImmutableEntry.class;
         shape.complete(
                 List.of(
                         new Members.Member(
-                                Names.of("key"),
+                                StoredNames.of("key"),
                                 entry -> ((Map.Entry<?, ?>) entry).getKey(),
                                 null,
                                 argument(type, 0, place)),
                         new Members.Member(
-                                Names.of("value"),
+                                StoredNames.of("value"),
                                 entry -> ((Map.Entry<?, ?>) entry).getValue(),
                                 null,
                                 argument(type, 1, place))),
@@ -283,7 +283,7 @@ final class ShapeBuilder {
         return shape;
     }
 
-    private Shape<?> map(Containers.Kind<Map<Object, Object>> kind, Resolved type, Place place) {
+    private Shape<?> map(Containers.Kind<Map<Object, Object>> kind, Resolved type, SignaturePath place) {
         boolean jsonLike = allTypes()
                 && type.arguments().get(0).raw() == String.class
                 && type.arguments().get(1).raw() == Object.class
@@ -296,7 +296,7 @@ final class ShapeBuilder {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private Shape<?> enums(Resolved type, Place place) {
+    private Shape<?> enums(Resolved type, SignaturePath place) {
         Class constants = type.arguments().get(0).raw();
         Shape<Object> key = argument(type, 0, place);
         if (type.raw() == EnumSet.class) {
@@ -308,7 +308,7 @@ final class ShapeBuilder {
         return map(kind, type, place);
     }
 
-    private Shape<?> optional(Resolved type, Place place) {
+    private Shape<?> optional(Resolved type, SignaturePath place) {
         Shape<Object> inner = BROKEN;
         if (type.raw() == Optional.class) {
             Resolved argument = type.arguments().get(0);

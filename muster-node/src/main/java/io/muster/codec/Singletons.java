@@ -36,7 +36,7 @@ final class Singletons {
         if (key == null || of(key.getClass()) != key || !keys.contains(key)) {
             return key;
         }
-        return Access.factory(key.getClass().getDeclaredConstructors()[0]).make();
+        return MemberAccess.factory(key.getClass().getDeclaredConstructors()[0]).make();
     }
 
     /**

@@ -16,21 +16,21 @@ public final class StateField {
     /** The number of elements from which a digest would hold up writes for milliseconds. */
     private static final int HASHED_LATER_MIN = 50_000;
 
-    private final Names owner;
-    private final Names names;
+    private final StoredNames owner;
+    private final StoredNames names;
     private final String storedId;
     private final long idDigest;
     private final Field field;
-    private final Access.Getter getter;
+    private final MemberAccess.Getter getter;
     private final TypeCodec<Object> codec;
 
     StateField(Field field, TypeCodec<Object> codec) {
-        this.owner = Names.of(field.getDeclaringClass());
-        this.names = Names.of(field.getName(), field);
+        this.owner = StoredNames.of(field.getDeclaringClass());
+        this.names = StoredNames.of(field.getName(), field);
         this.storedId = owner.stored() + "." + names.stored();
         this.idDigest = Digests.of(storedId);
         this.field = field;
-        this.getter = Access.getter(field);
+        this.getter = MemberAccess.getter(field);
         this.codec = codec;
     }
 
@@ -60,11 +60,11 @@ public final class StateField {
         return field.isAnnotationPresent(Sensitive.class);
     }
 
-    Names owner() {
+    StoredNames owner() {
         return owner;
     }
 
-    Names names() {
+    StoredNames names() {
         return names;
     }
 
@@ -102,7 +102,7 @@ public final class StateField {
                 && (value == initial || (note == null ? codec.move(value, initial) : refills(initial, value, note)));
         Object restored = moved ? initial : value;
         if (!isFinal() || restored != getter.get(instance)) {
-            Access.setter(field).set(instance, restored);
+            MemberAccess.setter(field).set(instance, restored);
         }
     }
 

@@ -177,7 +177,7 @@ public final class StoredTypes {
         }
 
         private int object(Shape<?> shape, Members members) {
-            Map<Names, Shape<?>> parts = new HashMap<>();
+            Map<StoredNames, Shape<?>> parts = new HashMap<>();
             for (int i = 0; i < members.count(); i++) {
                 parts.put(members.member(i).names(), members.member(i).shape());
             }
@@ -185,18 +185,18 @@ public final class StoredTypes {
         }
 
         private int sealed(SumShape sum) {
-            Map<Names, Shape<?>> parts = new HashMap<>();
-            sum.variants().forEach((type, shape) -> parts.put(Names.of(type), shape));
+            Map<StoredNames, Shape<?>> parts = new HashMap<>();
+            sum.variants().forEach((type, shape) -> parts.put(StoredNames.of(type), shape));
             return addClass(sum, StoredType.Kind.SEALED, sum.name(), parts);
         }
 
         /** Visits the parts after the position of the class is known, because they may refer to it. */
-        private int addClass(Shape<?> shape, StoredType.Kind kind, String name, Map<Names, Shape<?>> parts) {
+        private int addClass(Shape<?> shape, StoredType.Kind kind, String name, Map<StoredNames, Shape<?>> parts) {
             StoredType type = new StoredType(kind, name, List.of(), new TreeMap<>());
             int position = types.size();
             types.add(type);
             classes.put(shape, position);
-            SortedMap<Names, Shape<?>> sorted = new TreeMap<>(Comparator.comparing(Names::current));
+            SortedMap<StoredNames, Shape<?>> sorted = new TreeMap<>(Comparator.comparing(StoredNames::current));
             sorted.putAll(parts);
             sorted.forEach((names, partShape) -> {
                 StoredType.Part part = new StoredType.Part(names.current(), visit(partShape));

@@ -35,7 +35,7 @@ final class SumShape implements Shape<Object> {
     void complete(Map<Class<?>, Shape<Object>> variants) {
         shapes.putAll(variants);
         variants.forEach((type, shape) -> {
-            Names names = Names.of(type);
+            StoredNames names = StoredNames.of(type);
             Variant variant = new Variant(Members.packed(names.stored()), Digests.of(names.stored()), shape);
             byClass.put(type, variant);
             packedNames.add(variant.packedName(), variant);

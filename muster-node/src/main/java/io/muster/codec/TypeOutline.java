@@ -39,7 +39,7 @@ public record TypeOutline(Class<?> type, List<String> members) {
             case EnumShape<?> constants -> found.add(new TypeOutline(constants.type(), constants.names()));
             case SumShape sum -> {
                 Stream<String> names = sum.variants().keySet().stream()
-                        .map(variant -> Names.of(variant).stored());
+                        .map(variant -> StoredNames.of(variant).stored());
                 found.add(new TypeOutline(sum.type(), names.toList()));
                 parts.addAll(sum.variants().values());
             }

@@ -11,7 +11,7 @@
  *
  * <p>{@code Codecs} is confined to the deploying thread; the codecs that it builds are immutable and shared.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any release. It belongs to the node's codec layer.
  */
 @NullMarked
 package io.muster.codec;

@@ -6,6 +6,8 @@
  * form no cycle.
  *
  * <p>This package is internal.
+ *
+ * <p>This package belongs to the node's API layer.
  */
 @NullMarked
 package io.muster.config;

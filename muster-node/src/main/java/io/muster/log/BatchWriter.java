@@ -141,7 +141,7 @@ final class BatchWriter {
         batches++;
     }
 
-    void link(Link link) {
+    void link(SegmentLink link) {
         open(Batch.LINK);
         link.put(record(LocalRecord.LINK_BYTES));
         closeBatch();

@@ -70,7 +70,7 @@ final class Footer {
      * Completes a footer by writing its header and checksum. The buffer must already hold the rest of the footer, and
      * its limit must be the footer's length.
      */
-    static void seal(ByteBuffer footer, int stretches, SegmentHeader segment, Link next) {
+    static void seal(ByteBuffer footer, int stretches, SegmentHeader segment, SegmentLink next) {
         footer.putInt(0, MAGIC).putLong(8, segment.salt()).putLong(16, segment.segmentSeq());
         footer.putLong(24, next.prevLastBatchSeq()).putInt(32, next.prevLastHeaderCrc());
         footer.putInt(36, next.prevEndBlock()).putInt(40, footer.limit()).putInt(44, stretches);
@@ -95,7 +95,7 @@ final class Footer {
      * @param window the read buffer of the segment file; the returned footer is valid only until the buffer's next read
      * @return null if there is no valid footer
      */
-    static @Nullable Footer read(Segment segment, Link next, Window window) {
+    static @Nullable Footer read(Segment segment, SegmentLink next, Window window) {
         SegmentHeader header = segment.header();
         try {
             int at = window.find(header.limit(), HEADER);
@@ -113,7 +113,7 @@ final class Footer {
         }
     }
 
-    private static @Nullable Footer checked(ByteBuffer bytes, Link next) {
+    private static @Nullable Footer checked(ByteBuffer bytes, SegmentLink next) {
         boolean intact = bytes.getInt(4) == RecordFormat.crc(bytes, CRC_FROM, bytes.limit() - CRC_FROM)
                 && bytes.getInt(48) == VERSION
                 && bytes.getLong(24) == next.prevLastBatchSeq()
@@ -151,7 +151,7 @@ final class Footer {
     }
 
     /** Creates the exception for a footer that does not match its segment. */
-    static LogDamagedException mismatch(Segment segment, Link next) {
+    static LogDamagedException mismatch(Segment segment, SegmentLink next) {
         return new LogDamagedException(
                 segment.name(),
                 segment.header().limit(),

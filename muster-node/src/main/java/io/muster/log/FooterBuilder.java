@@ -101,7 +101,7 @@ final class FooterBuilder {
      * @return null if the footer exceeds its reserved space, in which case every startup reads the whole segment
      */
     @Nullable
-    ByteBuffer finish(Link next) {
+    ByteBuffer finish(SegmentLink next) {
         boolean overwrites = (long) next.prevEndBlock() * segment.blockBytes() > segment.limit();
         if (left < 0 || overwrites) {
             return null;

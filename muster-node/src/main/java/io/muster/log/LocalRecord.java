@@ -16,7 +16,7 @@ import java.util.Arrays;
  * 0x41  TRUNCATE_SUFFIX  term of the leader  first removed      empty
  * 0x42  COMPACT_PREFIX   term of the base    index of the base  empty
  * 0x45  GROUP_DROP       0                   0                  empty
- * 0x48  LINK             0                   own segmentSeq     48 B, see {@link Link}
+ * 0x48  LINK             0                   own segmentSeq     48 B, see {@link SegmentLink}
  * 0x49  CHECKPOINT       0                   0                  part u32, parts u32, count u32, zero u32, then count
  *                                                               states of 72 B: group u32, flags u32 (0), term,
  *                                                               votedFor, commit hint, baseIndex, baseTerm,

@@ -50,7 +50,7 @@ final class LogRecovery {
 
     /** A log segment together with its first record (LINK), which identifies the previous segment. */
     record ChainLink(Segment segment, SegmentScan.Linked linked) {
-        Link link() {
+        SegmentLink link() {
             return linked.link();
         }
 
@@ -72,7 +72,12 @@ final class LogRecovery {
      * @param records the number of records after the opening checkpoint
      */
     record End(
-            ChainLink at, SegmentScan scan, boolean endsWithMark, Checkpoint opening, Checkpoint newest, int records) {}
+            ChainLink at,
+            SegmentScan scan,
+            boolean endsWithMark,
+            LogCheckpoint opening,
+            LogCheckpoint newest,
+            int records) {}
 
     private final SegmentFiles files;
     private final LogIdentity identity;
@@ -161,7 +166,7 @@ final class LogRecovery {
     }
 
     private static void requireConsistent(ChainLink at) {
-        Link link = at.link();
+        SegmentLink link = at.link();
         Batch batch = at.linked().batch();
         boolean first = link.prevSegmentSeq() == 0;
         boolean consistent = link.segmentSeq() == at.segment().seq()
@@ -221,7 +226,7 @@ final class LogRecovery {
      */
     private @Nullable End scanToEnd(ChainLink at, List<Segment> found, Window window) {
         SegmentScan scan = at.scan(window);
-        Checkpoint.Assembly checkpoints = new Checkpoint.Assembly();
+        LogCheckpoint.Assembly checkpoints = new LogCheckpoint.Assembly();
         boolean endsWithMark = false;
         int records = 0;
         for (Batch batch = scan.next(); batch != null; batch = scan.next()) {
@@ -233,8 +238,8 @@ final class LogRecovery {
             endsWithMark = batch.is(Batch.MARK);
         }
         requireNoDurableBatchMissing(at.segment(), scan, found, window);
-        Checkpoint opening = checkpoints.first();
-        Checkpoint newest = checkpoints.newest();
+        LogCheckpoint opening = checkpoints.first();
+        LogCheckpoint newest = checkpoints.newest();
         return opening == null || newest == null ? null : new End(at, scan, endsWithMark, opening, newest, records);
     }
 
@@ -294,12 +299,12 @@ final class LogRecovery {
     private record Pass(List<Sealer.Finished> finished, List<Segment> damagedFooters, boolean trustFooters) {}
 
     /** Replays the segments from oldest to newest to rebuild the state of each group. */
-    private Replay replay(List<Segment> found, End end, Pass pass, Window window) {
+    private LogReplay replay(List<Segment> found, End end, Pass pass, Window window) {
         Window footerWindow = new Window(opened.getLast(), FOOTER_READ_AHEAD);
         Deque<ChainLink> chain = chain(found, end.at, footerWindow);
         long before = chain.getFirst().link().prevSegmentSeq();
         String missing = before == 0 ? "" : SegmentFiles.nameOf(before);
-        Replay replay = new Replay(end.newest, end.at.segment().name(), missing);
+        LogReplay replay = new LogReplay(end.newest, end.at.segment().name(), missing);
         ChainLink at = chain.removeFirst();
         while (!chain.isEmpty()) {
             ChainLink next = chain.removeFirst();
@@ -319,7 +324,7 @@ final class LogRecovery {
 
     private Recovered read(List<Segment> found, End end, Window window) {
         Pass pass = new Pass(new ArrayList<>(), List.of(), true);
-        Replay replay = replay(found, end, pass, window);
+        LogReplay replay = replay(found, end, pass, window);
         BatchWriter writer = openWriter(end, found.getLast().seq() + 1, window);
         long nextSeq = Math.max(found.getLast().seq(), writer.segment().segmentSeq()) + 1;
         Recovered recovered = new Recovered(replay.groups(), pass.finished, writer, nextSeq);
@@ -338,7 +343,7 @@ final class LogRecovery {
      * Indexes a finished segment's entries from the summary in its footer. Returns false if the footer is invalid or
      * lists entries not known to be committed; the whole segment must then be read.
      */
-    private boolean recoverFromFooter(Segment segment, Link next, Replay replay, Window footerWindow) {
+    private boolean recoverFromFooter(Segment segment, SegmentLink next, LogReplay replay, Window footerWindow) {
         switchTo(footerWindow, segment);
         Footer footer = Footer.read(segment, next, footerWindow);
         if (footer == null || !replay.isCommitted(footer)) {
@@ -358,7 +363,7 @@ final class LogRecovery {
      * Replays all batches of a finished segment, and throws if the segment's footer, which summarizes them, disagrees.
      * A footer that is merely damaged is recorded in {@code pass}.
      */
-    private void verify(ChainLink at, Link next, Pass pass, Replay replay, Window window) {
+    private void verify(ChainLink at, SegmentLink next, Pass pass, LogReplay replay, Window window) {
         Segment segment = at.segment();
         FooterBuilder draft = new FooterBuilder(segment.header());
         Batches both = (batch, offset, payload) -> {
@@ -387,7 +392,7 @@ final class LogRecovery {
     /**
      * Reads all batches of a finished segment. They were durable before the next segment began, so all must be intact.
      */
-    private void readSealed(ChainLink at, Link next, Batches each, Window window) {
+    private void readSealed(ChainLink at, SegmentLink next, Batches each, Window window) {
         readTo(at, next.prevLastBatchSeq(), each, window).requireEnd(next);
     }
 

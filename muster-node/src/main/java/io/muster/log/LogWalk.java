@@ -86,7 +86,7 @@ final class LogWalk {
             Part part = segment.seq() > newest || segment.seq() < oldest ? null : part(segment, last);
             if (part != null) {
                 parts.addFirst(part);
-                Link link = part.linked == null ? null : part.linked.link();
+                SegmentLink link = part.linked == null ? null : part.linked.link();
                 newest = link == null ? segment.seq() - 1 : link.prevSegmentSeq();
                 last = link == null ? 0 : link.prevLastBatchSeq();
                 oldest = link == null ? oldest : Math.max(oldest, link.oldestSegment());

@@ -30,7 +30,7 @@ final class Sealer {
      * A log segment that receives no more writes. {@code next} is the first record of the following segment, which
      * states where this segment's data ends.
      */
-    record Finished(Segment segment, Link next) {}
+    record Finished(Segment segment, SegmentLink next) {}
 
     /** The progress of verifying one segment. */
     private static final class Reading {
@@ -66,7 +66,7 @@ final class Sealer {
      * Queues a segment that the log has stopped writing to. A background task then verifies it and writes its footer, a
      * summary that speeds up startup.
      */
-    void finished(Segment segment, Link next) {
+    void finished(Segment segment, SegmentLink next) {
         fresh.add(new Finished(segment, next));
     }
 

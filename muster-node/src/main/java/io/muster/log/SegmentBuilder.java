@@ -22,7 +22,7 @@ final class SegmentBuilder {
 
     /** Creates the first segment of a new log, and returns a writer that appends to it. */
     BatchWriter first(List<ByteBuffer> checkpoint) {
-        return make(Link.first(header.segmentSeq()), checkpoint, 1L + checkpoint.size(), writer -> {});
+        return make(SegmentLink.first(header.segmentSeq()), checkpoint, 1L + checkpoint.size(), writer -> {});
     }
 
     /**
@@ -31,7 +31,7 @@ final class SegmentBuilder {
      * records all of these batches as fsynced.
      */
     BatchWriter copyOf(LogRecovery.End end, Window window) {
-        Link link = end.at().link().copiedTo(header.segmentSeq(), end.records());
+        SegmentLink link = end.at().link().copiedTo(header.segmentSeq(), end.records());
         long last = end.scan().nextSeq() - 1;
         return make(link, end.opening().parts(), last, writer -> carry(end, window, writer));
     }
@@ -58,7 +58,7 @@ final class SegmentBuilder {
         }
     }
 
-    private BatchWriter make(Link link, List<ByteBuffer> checkpoint, long lastSeq, Consumer<BatchWriter> rest) {
+    private BatchWriter make(SegmentLink link, List<ByteBuffer> checkpoint, long lastSeq, Consumer<BatchWriter> rest) {
         LogDevice.File temp = files.createTemp(header);
         String name = SegmentFiles.nameOf(header.segmentSeq());
         BatchWriter.Tail start = new BatchWriter.Tail(

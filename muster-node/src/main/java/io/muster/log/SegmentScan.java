@@ -27,7 +27,7 @@ final class SegmentScan {
     }
 
     /** A segment's first batch: its header, and the LINK record that identifies the previous segment. */
-    record Linked(Batch batch, Link link) {}
+    record Linked(Batch batch, SegmentLink link) {}
 
     /**
      * Reads a segment's first batch, whose LINK record identifies the previous segment.
@@ -45,7 +45,7 @@ final class SegmentScan {
                 || RecordFormat.type(payload, 0) != LocalRecord.LINK) {
             return null;
         }
-        return new Linked(batch, Link.read(payload, 0));
+        return new Linked(batch, SegmentLink.read(payload, 0));
     }
 
     private static @Nullable Batch headerAt(Segment segment, Window window, int offset) {
@@ -104,7 +104,7 @@ final class SegmentScan {
      * Throws {@code LogDamagedException} unless the scan has stopped exactly at the end of this segment. The next
      * segment's first record, {@code next}, gives the expected end position and the checksum of the last batch header.
      */
-    void requireEnd(Link next) {
+    void requireEnd(SegmentLink next) {
         boolean ends =
                 offset / segment.header().blockBytes() == next.prevEndBlock() && prevCrc == next.prevLastHeaderCrc();
         if (!ends) {

@@ -237,14 +237,14 @@ public final class SegmentedLog implements LogStore {
         }
         Segment next = pool.take();
         Segment last = chain.segment(chain.last());
-        Link link = new Link(
+        SegmentLink link = new SegmentLink(
                 next.seq(),
                 last.seq(),
                 writer.batchSeq(),
                 writer.endOffset() / last.header().blockBytes(),
                 writer.headerCrc(),
                 chain.segment(chain.first()).seq(),
-                Link.ROLL,
+                SegmentLink.ROLL,
                 0);
         file.close();
         file = files.open(next.name());

@@ -17,6 +17,8 @@
  * {@link io.muster.log.FileDevice}, {@link io.muster.log.GroupState}, {@link io.muster.log.LogDamagedException},
  * {@link io.muster.log.LogFailedException}, {@link io.muster.log.LogFullException} and
  * {@link io.muster.log.NoSpaceException}.
+ *
+ * <p>This package belongs to the node's storage layer.
  */
 @NullMarked
 package io.muster.log;

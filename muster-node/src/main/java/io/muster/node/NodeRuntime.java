@@ -9,10 +9,14 @@ import io.muster.Host;
 import io.muster.Requests;
 import io.muster.duty.Mailbox;
 import io.muster.duty.Worker;
+import io.muster.node.admin.Administrator;
+import io.muster.node.admin.MembershipRequests;
+import io.muster.node.admin.ShardMover;
+import io.muster.node.admin.TemporaryMembers;
 import io.muster.node.backup.RemoteSnapshots;
 import io.muster.node.backup.SnapshotLender;
 import io.muster.node.backup.WritePauses;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeHealth;
@@ -26,6 +30,8 @@ import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeMetadataWriter;
+import io.muster.node.shutdown.QuorumHold;
+import io.muster.node.shutdown.StoppingPeers;
 import io.muster.node.state.Applier;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
@@ -56,7 +62,7 @@ final class NodeRuntime implements RunningNode {
     private static final long POLL_NANOS = 1_000_000;
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final Requests requests;
     private final MetricsCollector metrics;
     private final NodeHealth health;
@@ -257,7 +263,7 @@ final class NodeRuntime implements RunningNode {
             };
             if (parts.config().leadership().transferOnStop() && leads(localGroup)) {
                 led.add(localGroup);
-                if (!loop.offer(new Request.Run(() -> localGroup.driver().ask(AdminRequest.leader(0), answer)))) {
+                if (!loop.offer(new LoopRequest.Run(() -> localGroup.driver().ask(AdminRequest.leader(0), answer)))) {
                     led.remove(localGroup);
                 }
             }

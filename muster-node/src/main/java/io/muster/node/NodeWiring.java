@@ -4,7 +4,7 @@ import io.muster.MusterConfig;
 import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
 import io.muster.node.components.NodeComponents;
@@ -265,7 +265,7 @@ final class NodeWiring {
     }
 
     private void launch(NodeComponents parts, NodeLoop loop, NodeStorage storage, Runnable first) {
-        loop.requests().offer(new Request.Run(first));
+        loop.requests().offer(new LoopRequest.Run(first));
         shared.network.warnAboutPeers(names(knownMembers));
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {

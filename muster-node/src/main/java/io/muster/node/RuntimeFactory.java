@@ -73,7 +73,7 @@ public final class RuntimeFactory implements NodeFactory {
         RunningNode node = new NodeAssembly(config, groups, kinds, schema, environment, storage, peers).start();
         // A simulated node makes no progress while its caller waits here.
         if (environment.equals(NodeEnvironment.REAL)) {
-            RecoveryCheck.await(node, groups.keySet(), environment);
+            StartCheck.await(node, groups.keySet(), environment);
         }
         return node;
     }

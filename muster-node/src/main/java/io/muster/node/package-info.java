@@ -1,11 +1,10 @@
 /**
- * Assembly, life cycle and administration of a node.
+ * Assembly and life cycle of a node.
  *
- * <p>This package builds a node from its sub-packages. They are layered in this order, and each may use only earlier
- * ones: {@code env}, {@code peer}, {@code call}, {@code storage}, {@code snapshots}, {@code divergence}, {@code state},
- * {@code membership}, {@code write}, {@code loop}, {@code client}, {@code groups}, {@code bootstrap}.
+ * <p>This package builds a node from its sub-packages. The page {@code architecture.md} lists them in the order in
+ * which they may use each other.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node;

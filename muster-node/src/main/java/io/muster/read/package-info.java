@@ -3,6 +3,8 @@
  * the runtime.
  *
  * <p>This package is public API.
+ *
+ * <p>This package belongs to the node's API layer.
  */
 @NullMarked
 package io.muster.read;

@@ -16,6 +16,8 @@
  * {@link io.muster.snapshot.SnapshotReader}, {@link io.muster.snapshot.SnapshotWriter},
  * {@link io.muster.snapshot.SnapshotContent}, {@link io.muster.snapshot.SnapshotDamagedException} and
  * {@link io.muster.snapshot.HeldSnapshots}.
+ *
+ * <p>This package belongs to the node's storage layer.
  */
 @NullMarked
 package io.muster.snapshot;

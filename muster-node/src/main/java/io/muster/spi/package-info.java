@@ -3,6 +3,8 @@
  * only {@link io.muster.spi.Storage} also refers to the log and snapshot interfaces.
  *
  * <p>This package is public API.
+ *
+ * <p>This package belongs to the node's API layer.
  */
 @NullMarked
 package io.muster.spi;

@@ -3,6 +3,8 @@
  * the sessions; handshake computations and file reads run on other threads.
  *
  * <p>This package is internal.
+ *
+ * <p>This package belongs to the node's transport layer.
  */
 @NullMarked
 package io.muster.tls;

@@ -44,7 +44,7 @@ final class Link implements SelectionHandler {
     private final @Nullable Dial dial;
     private final InetAddress remoteAddress;
     private final String remote;
-    private final Outbox outbox = new Outbox();
+    private final SendBuffer outbox = new SendBuffer();
     private final FrameReader reader;
     private final KeepAlive keepAlive;
 
@@ -199,7 +199,7 @@ final class Link implements SelectionHandler {
         return peer != null && peer.isClient();
     }
 
-    Outbox outbox() {
+    SendBuffer outbox() {
         return outbox;
     }
 

@@ -8,6 +8,8 @@
  *
  * <p>This package is internal, except for these types, which are public API:
  * {@link io.muster.transport.DisconnectReason}.
+ *
+ * <p>This package belongs to the node's transport layer.
  */
 @NullMarked
 package io.muster.transport;

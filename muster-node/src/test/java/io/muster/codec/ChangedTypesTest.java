@@ -165,8 +165,8 @@ class ChangedTypesTest {
             case Record record ->
                 Arrays.stream(record.getClass().getDeclaredFields())
                         .collect(Collectors.toMap(
-                                field -> Names.of(field.getName(), field).stored(),
-                                field -> meaning(Access.getter(field).get(record))));
+                                field -> StoredNames.of(field.getName(), field).stored(),
+                                field -> meaning(MemberAccess.getter(field).get(record))));
             default -> value;
         };
     }

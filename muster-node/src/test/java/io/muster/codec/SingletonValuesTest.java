@@ -145,8 +145,8 @@ class SingletonValuesTest {
 
     @Test
     void theCopiesThatAnEarlierReleaseHasStoredAsKeysStayApart() throws ReflectiveOperationException {
-        Payment second =
-                (Payment) Access.factory(Open.class.getDeclaredConstructor()).make();
+        Payment second = (Payment)
+                MemberAccess.factory(Open.class.getDeclaredConstructor()).make();
         Counts restored =
                 copy(Counts.class, new Counts(Map.of(Open.INSTANCE, 1, second, 2), Set.of(Open.INSTANCE, second)));
         assertEquals(Set.of(1, 2), Set.copyOf(restored.byPayment().values()));

@@ -283,15 +283,15 @@ final class FooterTest {
         sealedLog();
         String name = segments().get(3);
         Segment segment = new Segment(name, header(device, name));
-        Link next = linkOf(segments().get(4));
+        SegmentLink next = linkOf(segments().get(4));
         assertNotNull(footerOf(segment, next));
         assertEquals(null, footerOf(segment, ending(next, 1, 0, 0)));
         assertEquals(null, footerOf(segment, ending(next, 0, 1, 0)));
         assertEquals(null, footerOf(segment, ending(next, 0, 0, 1)));
     }
 
-    private static Link ending(Link link, int batches, int blocks, int crc) {
-        return new Link(
+    private static SegmentLink ending(SegmentLink link, int batches, int blocks, int crc) {
+        return new SegmentLink(
                 link.segmentSeq(),
                 link.prevSegmentSeq(),
                 link.prevLastBatchSeq() + batches,
@@ -308,7 +308,7 @@ final class FooterTest {
         sealedLog();
         String name = segments().get(3);
         Segment segment = new Segment(name, header(device, name));
-        Link next = linkOf(segments().get(4));
+        SegmentLink next = linkOf(segments().get(4));
         assertNotNull(footerOf(segment, next));
         SegmentHeader old = segment.header();
         SegmentHeader fresh = new SegmentHeader(
@@ -323,14 +323,14 @@ final class FooterTest {
         assertEquals(null, footerOf(new Segment(name, fresh), next));
     }
 
-    private Link linkOf(String name) {
+    private SegmentLink linkOf(String name) {
         Window window = new Window(device.open(name), 4096);
         SegmentScan.Linked linked = SegmentScan.linkOf(new Segment(name, header(device, name)), window);
         assertNotNull(linked);
         return linked.link();
     }
 
-    private @Nullable Footer footerOf(Segment segment, Link next) {
+    private @Nullable Footer footerOf(Segment segment, SegmentLink next) {
         return Footer.read(segment, next, new Window(device.open(segment.name()), 4096));
     }
 

@@ -38,7 +38,7 @@ class OutboxTest {
     @Test
     void everyByteIsSentOnceAndInOrder() throws IOException {
         SplittableRandom random = new SplittableRandom(9);
-        Outbox outbox = new Outbox();
+        SendBuffer outbox = new SendBuffer();
         Trickle socket = new Trickle();
         ByteArrayOutputStream put = new ByteArrayOutputStream();
         for (int i = 0; i < 3000; i++) {
@@ -60,7 +60,7 @@ class OutboxTest {
 
     @Test
     void anEnlargedBufferShrinksOnlyAfterManySmallFrames() throws IOException {
-        Outbox outbox = new Outbox();
+        SendBuffer outbox = new SendBuffer();
         Trickle socket = new Trickle();
         fillAndDrain(outbox, socket, 3 << 20);
         int large = outbox.capacity();
@@ -74,7 +74,7 @@ class OutboxTest {
         assertTrue(outbox.capacity() < 1 << 20, outbox.capacity() + " bytes kept");
     }
 
-    private static void fillAndDrain(Outbox outbox, Trickle socket, int bytes) throws IOException {
+    private static void fillAndDrain(SendBuffer outbox, Trickle socket, int bytes) throws IOException {
         outbox.reserve(bytes).put(new byte[bytes]);
         while (!outbox.isEmpty()) {
             outbox.writeTo(socket);
@@ -83,7 +83,7 @@ class OutboxTest {
 
     @Test
     void theSizeLimitIsEnforcedUnlessTheOutboxIsEmpty() {
-        Outbox outbox = new Outbox();
+        SendBuffer outbox = new SendBuffer();
         assertTrue(outbox.fits(5000, 100));
         outbox.reserve(60).put(new byte[60]);
         assertTrue(outbox.fits(40, 100));

@@ -1,6 +1,6 @@
 package io.muster.cdi.extension;
 
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import jakarta.enterprise.inject.Vetoed;
@@ -19,7 +19,7 @@ final class BystanderFilter {
                 || Modifier.isAbstract(javaClass.getModifiers())) {
             return false;
         }
-        return Members.hierarchy(javaClass.getSuperclass()).anyMatch(Stereotypes::isReplicated)
+        return ClassMembers.hierarchy(javaClass.getSuperclass()).anyMatch(Stereotypes::isReplicated)
                 || WriteAnnotations.hasWriteMethod(type);
     }
 }

@@ -2,7 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.CdiKeys;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import java.lang.annotation.Annotation;
@@ -69,9 +69,9 @@ public final class AdoptionBinding implements ServiceBinding {
 
     @Override
     public void inspect(Class<?> bean, Inspection inspection) {
-        for (Method method : Members.methods(bean)) {
+        for (Method method : ClassMembers.methods(bean)) {
             if (Stream.of(method.getAnnotations())
-                            .anyMatch(each -> Members.isQuarkusSchedule(
+                            .anyMatch(each -> ClassMembers.isQuarkusSchedule(
                                     each.annotationType().getName()))
                     && !Boolean.parseBoolean(inspection.expand("${quarkus.quartz.clustered:false}"))) {
                 inspection

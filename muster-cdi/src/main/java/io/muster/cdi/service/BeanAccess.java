@@ -1,6 +1,6 @@
 package io.muster.cdi.service;
 
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.context.spi.CreationalContext;
@@ -83,13 +83,13 @@ public final class BeanAccess {
 
     /** Calls an accessible method of a bean, as {@link #use} runs code. */
     <B> @Nullable Object call(Bean<B> bean, Method method, @Nullable Object... arguments) throws Exception {
-        return this.<B, @Nullable Object>use(bean, target -> Members.invoke(method, target, arguments));
+        return this.<B, @Nullable Object>use(bean, target -> ClassMembers.invoke(method, target, arguments));
     }
 
     /** Calls a method whose result is not used, and returns when its work is done; see {@link DiscardedResults}. */
     <B> void run(Bean<B> bean, Method method, @Nullable Object... arguments) throws Exception {
         var unused = use(bean, target -> {
-            DiscardedResults.complete(method, Members.invoke(method, target, arguments));
+            DiscardedResults.complete(method, ClassMembers.invoke(method, target, arguments));
             return true;
         });
     }

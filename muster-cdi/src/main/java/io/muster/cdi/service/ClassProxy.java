@@ -1,6 +1,6 @@
 package io.muster.cdi.service;
 
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.platform.SerializationConstructors;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -94,7 +94,7 @@ final class ClassProxy {
 
     private Generated generate() throws ReflectiveOperationException, IOException {
         Map<String, Method> bySignature = new TreeMap<>();
-        Stream.concat(Members.methods(type).stream(), Stream.of(type.getMethods()))
+        Stream.concat(ClassMembers.methods(type).stream(), Stream.of(type.getMethods()))
                 .filter(method -> method.getDeclaringClass() != Object.class)
                 .forEach(method -> bySignature.putIfAbsent(method.getName() + descriptor(method), method));
         Method[] methods = bySignature.values().stream()

@@ -4,7 +4,7 @@ import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Replicated;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeVariables;
@@ -96,7 +96,7 @@ final class EntityBinding implements ServiceBinding {
     }
 
     private static List<Class<?>> apis(Class<?> bean) {
-        return Members.hierarchy(bean)
+        return ClassMembers.hierarchy(bean)
                 .<Class<?>>flatMap(owner -> Stream.of(owner.getInterfaces()))
                 .filter(EntityModel::isApi)
                 .distinct()
@@ -168,7 +168,7 @@ final class EntityBinding implements ServiceBinding {
     private static void checkSql(Method declared, List<Class<?>> members, Inspection inspection) {
         for (Class<?> member : members) {
             if (declared.getDeclaringClass().isAssignableFrom(member)) {
-                Method implemented = Members.methods(member).stream()
+                Method implemented = ClassMembers.methods(member).stream()
                         .filter(method -> Inspection.sameSignature(member, method, declared))
                         .findFirst()
                         .orElse(declared);
@@ -179,7 +179,7 @@ final class EntityBinding implements ServiceBinding {
 
     private static void checkMethods(Class<?> bean, boolean member, Problems problems) {
         int hooks = 0;
-        for (Method method : Members.methods(bean)) {
+        for (Method method : ClassMembers.methods(bean)) {
             String where = bean.getSimpleName() + "." + method.getName();
             if (method.isAnnotationPresent(Rpc.class)) {
                 problems.error(

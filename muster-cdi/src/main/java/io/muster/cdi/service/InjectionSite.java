@@ -1,8 +1,8 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.ReadOnly;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Injections;
-import io.muster.cdi.extension.model.Members;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
 import jakarta.enterprise.inject.Disposes;
@@ -53,7 +53,7 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
     static List<InjectionSite> of(Class<?> type) {
         List<InjectionSite> sites = new ArrayList<>();
         for (Class<?> owner = type; owner != null && owner != Object.class; owner = owner.getSuperclass()) {
-            for (Field field : Members.declared(owner::getDeclaredFields)) {
+            for (Field field : ClassMembers.declared(owner::getDeclaredFields)) {
                 if (injected(field)) {
                     sites.add(new InjectionSite(
                             Injections.element(field.getGenericType()),
@@ -61,8 +61,8 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
                             owner.getSimpleName() + "." + field.getName()));
                 }
             }
-            List<Executable> callables = new ArrayList<>(Members.declared(owner::getDeclaredMethods));
-            callables.addAll(Members.declared(owner::getDeclaredConstructors));
+            List<Executable> callables = new ArrayList<>(ClassMembers.declared(owner::getDeclaredMethods));
+            callables.addAll(ClassMembers.declared(owner::getDeclaredConstructors));
             for (Executable callable : callables) {
                 String place = owner.getSimpleName() + (callable instanceof Method ? "." + callable.getName() : "");
                 for (Parameter parameter : injected(callable)) {

@@ -4,7 +4,7 @@ import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
@@ -47,7 +47,7 @@ final class JobBinding implements ServiceBinding {
 
     @Override
     public void inspect(Class<?> bean, Inspection inspection) {
-        List<Method> methods = Members.methods(bean);
+        List<Method> methods = ClassMembers.methods(bean);
         for (Method method : methods) {
             Job job = method.getAnnotation(Job.class);
             if (job != null) {

@@ -3,7 +3,7 @@ package io.muster.cdi.service;
 import io.muster.MusterConfig;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -56,7 +56,7 @@ final class TaskBinding implements ServiceBinding {
             singleton(
                     bean, singleton.name().isEmpty() ? bean.getSimpleName() : singleton.name(), inspection.problems());
         }
-        for (Method method : Members.methods(bean)) {
+        for (Method method : ClassMembers.methods(bean)) {
             ClusterScheduled scheduled = method.getAnnotation(ClusterScheduled.class);
             if (scheduled != null) {
                 inspection.enable(Service.LOCKS);

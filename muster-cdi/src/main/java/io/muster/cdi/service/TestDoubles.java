@@ -3,7 +3,7 @@ package io.muster.cdi.service;
 import io.muster.MusterConfig;
 import io.muster.Preset;
 import io.muster.cdi.Activity;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.TestRunners;
 import io.muster.service.workflow.internal.ActivityType;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -68,7 +68,7 @@ final class TestDoubles {
         return isAlternative(bean)
                 || (parent != null
                         && !Modifier.isAbstract(parent.getModifiers())
-                        && Members.methods(parent).stream()
+                        && ClassMembers.methods(parent).stream()
                                 .anyMatch(method -> method.isAnnotationPresent(Activity.class)));
     }
 
@@ -119,7 +119,7 @@ final class TestDoubles {
     static List<Field> fields(Class<?> type) {
         return Stream.<Class<?>>iterate(
                         type, owner -> owner != null && owner.getClassLoader() != null, Class::getSuperclass)
-                .flatMap(owner -> Members.declared(owner::getDeclaredFields).stream())
+                .flatMap(owner -> ClassMembers.declared(owner::getDeclaredFields).stream())
                 .filter(field -> !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic())
                 .filter(field -> field.getType().getClassLoader() != null
                         && !field.getType().isArray())
@@ -202,7 +202,7 @@ final class TestDoubles {
                     return each.activity().call(arguments);
                 }
             }
-            return Members.invoke(method, target, arguments);
+            return ClassMembers.invoke(method, target, arguments);
         });
     }
 }

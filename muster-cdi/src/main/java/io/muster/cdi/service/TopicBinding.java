@@ -5,7 +5,7 @@ import io.muster.MusterConfig;
 import io.muster.cdi.ChangeStream;
 import io.muster.cdi.TopicConsumer;
 import io.muster.cdi.extension.model.Addon;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -103,7 +103,7 @@ final class TopicBinding implements ServiceBinding {
                 feeds.put(topic, new ChangeSource.Feed(topic, stream.events(), MessageType.of(stream.events())));
             });
         }
-        for (Method method : Members.methods(bean)) {
+        for (Method method : ClassMembers.methods(bean)) {
             TopicConsumer annotation = method.getAnnotation(TopicConsumer.class);
             if (annotation != null) {
                 String where = bean.getSimpleName() + "." + method.getName();

@@ -3,7 +3,7 @@ package io.muster.cdi.service;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -104,8 +104,8 @@ final class WorkflowBinding implements ServiceBinding {
     /** Returns the methods of a class and its superclasses, and the activities that it inherits as default methods. */
     private static List<Method> methods(Class<?> bean) {
         return Stream.concat(
-                        Members.methods(bean).stream(),
-                        Members.declared(bean::getMethods).stream()
+                        ClassMembers.methods(bean).stream(),
+                        ClassMembers.declared(bean::getMethods).stream()
                                 .filter(method -> method.isDefault()
                                         && !method.isSynthetic()
                                         && method.isAnnotationPresent(Activity.class))
@@ -122,7 +122,7 @@ final class WorkflowBinding implements ServiceBinding {
     private static boolean declaredAbove(Class<?> bean, Class<?> type, Method method) {
         return Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
                 .filter(parent -> parent != Object.class)
-                .anyMatch(parent -> Members.declared(parent::getDeclaredMethods).stream()
+                .anyMatch(parent -> ClassMembers.declared(parent::getDeclaredMethods).stream()
                                 .anyMatch(other -> other.isAnnotationPresent(Activity.class)
                                         && Inspection.sameSignature(bean, other, method))
                         || declaredAbove(bean, parent, method));
@@ -257,7 +257,7 @@ final class WorkflowBinding implements ServiceBinding {
                 return body(found, beans).call(arguments);
             }
             return beans.<@Nullable Object>inRequest(
-                    () -> Members.invoke(standIn.method(), standIn.object(), arguments));
+                    () -> ClassMembers.invoke(standIn.method(), standIn.object(), arguments));
         }
 
         /** A spy or a fake may run SQL, so a test double still gets a database that answers. */

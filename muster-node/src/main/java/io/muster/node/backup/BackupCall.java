@@ -3,7 +3,7 @@ package io.muster.node.backup;
 import io.muster.BackupException;
 import io.muster.CallInterruptedException;
 import io.muster.duty.Mailbox;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +27,11 @@ public final class BackupCall {
     }
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final Duration timeout;
     private final long deadline;
 
-    public BackupCall(NodeComponents parts, Mailbox<Request> loop, Duration timeout) {
+    public BackupCall(NodeComponents parts, Mailbox<LoopRequest> loop, Duration timeout) {
         parts.requireMember();
         this.parts = parts;
         this.loop = loop;
@@ -52,7 +52,7 @@ public final class BackupCall {
     }
 
     /** Passes a request to the event loop, and waits while its queue is full. */
-    public void offer(Request request) {
+    public void offer(LoopRequest request) {
         while (!loop.offer(request)) {
             pause("this node was overloaded");
         }

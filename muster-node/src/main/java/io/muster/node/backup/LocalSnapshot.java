@@ -3,8 +3,8 @@ package io.muster.node.backup;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.node.call.CallFuture;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.ReadCall;
-import io.muster.node.call.Request;
 import io.muster.node.env.SystemThreads;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.state.Capture;
@@ -45,7 +45,7 @@ final class LocalSnapshot implements GroupSnapshot {
     public CompletableFuture<?> prepare() {
         requireSavable();
         group.handle().catchUp(call.remaining());
-        call.offer(new Request.Run(() -> group.driver().capture(capture)));
+        call.offer(new LoopRequest.Run(() -> group.driver().capture(capture)));
         return capture.ready();
     }
 

@@ -5,7 +5,7 @@ import io.muster.BackupException;
 import io.muster.Host;
 import io.muster.Requests;
 import io.muster.duty.Mailbox;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
@@ -53,12 +53,12 @@ public final class SnapshotLender {
     }
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final Host host;
     private final WritePauses pauses;
     private final Map<Key, Loan> loans = new ConcurrentHashMap<>();
 
-    public SnapshotLender(NodeComponents parts, Mailbox<Request> loop, Host host, WritePauses pauses) {
+    public SnapshotLender(NodeComponents parts, Mailbox<LoopRequest> loop, Host host, WritePauses pauses) {
         this.parts = parts;
         this.loop = loop;
         this.host = host;

@@ -1,7 +1,7 @@
 package io.muster.node.backup;
 
 import io.muster.duty.Mailbox;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import java.time.Duration;
 import java.util.Map;
@@ -17,12 +17,12 @@ public final class WritePauses {
     static final Duration LONGEST = Duration.ofSeconds(2);
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
 
     // The time at which each pause ends, by backup attempt id. Only the event loop uses it.
     private final Map<Long, Long> ends = new TreeMap<>();
 
-    public WritePauses(NodeComponents parts, Mailbox<Request> loop) {
+    public WritePauses(NodeComponents parts, Mailbox<LoopRequest> loop) {
         this.parts = parts;
         this.loop = loop;
     }
@@ -33,7 +33,7 @@ public final class WritePauses {
      */
     void set(long attempt, Duration length) {
         long end = parts.environment().nanoTime() + Math.min(length.toNanos(), LONGEST.toNanos());
-        loop.offer(new Request.Run(() -> apply(attempt, end)));
+        loop.offer(new LoopRequest.Run(() -> apply(attempt, end)));
     }
 
     private void apply(long attempt, long end) {

@@ -47,14 +47,14 @@ public final class GroupLifetime {
     }
 
     /**
-     * Fails a read or write that arrived after the group was deleted. A {@code Request.Run} task is still executed.
+     * Fails a read or write that arrived after the group was deleted. A {@code LoopRequest.Run} task is still executed.
      * Only the event loop calls this.
      */
-    public void refuse(Request request) {
+    public void refuse(LoopRequest request) {
         switch (request) {
             case WriteCall call -> call.fail(deleted(group, call.id));
             case ReadCall call -> call.mayRun.settleFailure(deleted(group, null));
-            case Request.Run run -> run.task.run();
+            case LoopRequest.Run run -> run.task.run();
         }
     }
 

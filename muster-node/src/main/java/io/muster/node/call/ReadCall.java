@@ -4,7 +4,7 @@ import io.muster.MusterException;
 import org.jspecify.annotations.Nullable;
 
 /** A read that waits until this node has applied enough entries. */
-public final class ReadCall extends Request {
+public final class ReadCall extends LoopRequest {
     /** The condition that a read waits for. */
     public enum Need {
         /**

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every attempt has the same command id. The call records whether an attempt may have reached a log, which decides
  * between DEFINITE and UNKNOWN.
  */
-public final class WriteCall extends Request implements Waiter {
+public final class WriteCall extends LoopRequest implements Waiter {
     private static final AtomicIntegerFieldUpdater<WriteCall> OVER =
             AtomicIntegerFieldUpdater.newUpdater(WriteCall.class, "over");
 

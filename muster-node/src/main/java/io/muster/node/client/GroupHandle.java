@@ -22,11 +22,11 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.NodeSession;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.OpenBatch;
 import io.muster.node.call.RefusalMapper;
-import io.muster.node.call.Request;
 import io.muster.node.call.WriteCall;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeMetrics;
@@ -65,7 +65,7 @@ public final class GroupHandle implements Group {
     private final GroupStateMachine state;
     private final NodeSessions sessions;
     private final CallLimiter admission;
-    private final Mailbox<Request> requests;
+    private final Mailbox<LoopRequest> requests;
     private final OpenBatch batch;
 
     private final NodeMetrics metrics;
@@ -80,7 +80,7 @@ public final class GroupHandle implements Group {
             GroupContext groupContext,
             CommandHandler handler,
             CallLimiter admission,
-            Mailbox<Request> requests,
+            Mailbox<LoopRequest> requests,
             OpenBatch batch,
             GroupReads reads,
             Supplier<ClusterStatus> status) {

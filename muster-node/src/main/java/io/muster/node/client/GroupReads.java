@@ -11,8 +11,8 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.ReadCall;
-import io.muster.node.call.Request;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeMetrics;
 import io.muster.node.env.StepObserver;
@@ -52,7 +52,7 @@ public final class GroupReads {
     private final GroupLifetime lifetime;
     private final ReadLeases readLeases;
     private final CallLimiter admission;
-    private final Mailbox<Request> requests;
+    private final Mailbox<LoopRequest> requests;
     private final NodeMetrics metrics;
     private final NodeEnvironment environment;
     private final Supplier<@Nullable MusterException> refusal;
@@ -70,7 +70,7 @@ public final class GroupReads {
             GroupContext groupContext,
             ReadLeases readLeases,
             CallLimiter admission,
-            Mailbox<Request> requests,
+            Mailbox<LoopRequest> requests,
             Supplier<@Nullable MusterException> refusal) {
         this.group = groupContext.id();
         this.state = groupContext.state();

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The file that holds the {@link BuildHistory} of each static group. Thread-safe.
+ * The file that holds the {@link ReplicaBuilds} of each static group. Thread-safe.
  *
  * <pre>
  * file = int32 CRC-32C of the rest, int directory id, (int group, history), ...
@@ -31,7 +31,7 @@ public final class BuildsFile {
 
     private final LogDevice files;
     private final long directoryId;
-    private final Map<Integer, BuildHistory> groups = new TreeMap<>();
+    private final Map<Integer, ReplicaBuilds> groups = new TreeMap<>();
 
     /** Reads the file. */
     public BuildsFile(LogDevice files, long directoryId) {
@@ -50,7 +50,7 @@ public final class BuildsFile {
             Unpacker in = new Unpacker(bytes.array(), Integer.BYTES, length);
             boolean own = bytes.getInt(0) == checksum(bytes.array(), Integer.BYTES) && in.integer() == directoryId;
             while (own && in.remaining() > 0) {
-                groups.put(in.integer(1, Integer.MAX_VALUE), new BuildHistory(this::save).read(in));
+                groups.put(in.integer(1, Integer.MAX_VALUE), new ReplicaBuilds(this::save).read(in));
             }
         } catch (MalformedValueException e) {
             groups.clear();
@@ -64,8 +64,8 @@ public final class BuildsFile {
     }
 
     /** Returns the history of a group. That of a group created at run time is not stored. */
-    public synchronized BuildHistory of(int group) {
-        return group < 0 ? BuildHistory.none() : groups.computeIfAbsent(group, any -> new BuildHistory(this::save));
+    public synchronized ReplicaBuilds of(int group) {
+        return group < 0 ? ReplicaBuilds.none() : groups.computeIfAbsent(group, any -> new ReplicaBuilds(this::save));
     }
 
     /** Replaces the file. A failure is only logged, so that a node with a full disk can start and free space. */

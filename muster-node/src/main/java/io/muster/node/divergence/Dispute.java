@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
  *
  * <p>A dispute opens when the state differs from that of a peer of the same build. It ends when a majority of the
  * replicas has agreed with the state since, when the state is replaced, or when an operator chooses it. The {@link
- * BuildHistory} keeps an open dispute across restarts if it is stored, because a restart forgets the comparisons.
+ * ReplicaBuilds} keeps an open dispute across restarts if it is stored, because a restart forgets the comparisons.
  */
 @ConfinedTo("apply")
 final class Dispute {
@@ -28,7 +28,7 @@ final class Dispute {
     }
 
     private final Map<Long, Relation> peers = new TreeMap<>();
-    private final BuildHistory builds;
+    private final ReplicaBuilds builds;
     private final ComparedState state;
     private final Rollout rollout;
     private final long self;
@@ -36,7 +36,7 @@ final class Dispute {
     // The index of the last difference for which a majority has confirmed this state.
     private long confirmed;
 
-    Dispute(BuildHistory builds, ComparedState state, Rollout rollout, long self) {
+    Dispute(ReplicaBuilds builds, ComparedState state, Rollout rollout, long self) {
         this.builds = builds;
         this.state = state;
         this.rollout = rollout;

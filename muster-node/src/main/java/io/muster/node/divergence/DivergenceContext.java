@@ -27,7 +27,7 @@ public record DivergenceContext(
         NodeMetrics metrics,
         LongSupplier nanoTime,
         LongSupplier leader,
-        BuildHistory builds,
+        ReplicaBuilds builds,
         @Nullable DiscardedValues discarded,
         Executor background) {
     private static final int CHUNK_BYTES_MAX = 256 << 10;

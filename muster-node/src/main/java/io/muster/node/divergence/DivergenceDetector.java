@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * the replicas agrees against this one.
  *
  * <p>Each replica judges for itself. After a rollout, a majority repairs nothing until all states have agreed; see
- * {@link BuildHistory}.
+ * {@link ReplicaBuilds}.
  */
 @ConfinedTo("apply")
 public final class DivergenceDetector {
@@ -319,7 +319,7 @@ public final class DivergenceDetector {
         repair = null;
     }
 
-    /** Records in the {@link BuildHistory} that the group has an active release, if it has. */
+    /** Records in the {@link ReplicaBuilds} that the group has an active release, if it has. */
     public void recordRelease() {
         if (state.hasActiveRelease()) {
             context.builds().released();

@@ -25,9 +25,9 @@ public final class ReplayCheck {
     private record Finding(String text, List<String> writes) {}
 
     private final String group;
-    private final BuildHistory builds;
+    private final ReplicaBuilds builds;
     private final CheckpointHistory digests;
-    private final ArrayDeque<BuildHistory.Run> runs;
+    private final ArrayDeque<ReplicaBuilds.Run> runs;
 
     /** The writes that were replayed with other code, and whose outcome has not been found equal. */
     private final SortedSet<String> writes = new TreeSet<>();
@@ -62,7 +62,7 @@ public final class ReplayCheck {
         while (!runs.isEmpty() && runs.getFirst().last() < index) {
             runs.removeFirst();
         }
-        BuildHistory.Run run = runs.peekFirst();
+        ReplicaBuilds.Run run = runs.peekFirst();
         if (run == null) {
             return;
         }
@@ -70,7 +70,7 @@ public final class ReplayCheck {
                 && !method.isEmpty()
                 && writes.size() < Rollout.WRITES_MAX
                 && writes.add(method);
-        BuildHistory.Hashes before = run.hashes();
+        ReplicaBuilds.Hashes before = run.hashes();
         if (before == null && added) {
             report(Level.WARNING, "No hashes were recorded at the stop, so the outcome cannot be checked");
         } else if (before != null && index == run.last() && !writes.isEmpty()) {
@@ -78,7 +78,7 @@ public final class ReplayCheck {
         }
     }
 
-    private void verify(BuildHistory.Hashes before) {
+    private void verify(ReplicaBuilds.Hashes before) {
         Long state = digests.digest();
         boolean sameResults = results == before.results();
         // A state machine without a digest returns 0.
@@ -114,13 +114,13 @@ public final class ReplayCheck {
     }
 
     /**
-     * Records an orderly stop in the {@link BuildHistory}. Call after the applier has ended.
+     * Records an orderly stop in the {@link ReplicaBuilds}. Call after the applier has ended.
      *
      * @param nanosLeft the time that the digest may take
      */
     public void onStop(long applied, long snapshotIndex, long nanosLeft) {
         boolean replays = builds.build() != 0 && !builds.isReleased() && lastCommand > snapshotIndex;
         Long state = replays && digests.lastCostNanos() < nanosLeft ? digests.digest() : null;
-        builds.stop(applied, state == null ? null : new BuildHistory.Hashes(results, state));
+        builds.stop(applied, state == null ? null : new ReplicaBuilds.Hashes(results, state));
     }
 }

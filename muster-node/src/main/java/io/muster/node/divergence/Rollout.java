@@ -12,12 +12,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/** Follows the builds of a group's members, and decides when a replica is settled; see {@link BuildHistory}. */
+/** Follows the builds of a group's members, and decides when a replica is settled; see {@link ReplicaBuilds}. */
 @ConfinedTo("apply")
 final class Rollout {
     static final int WRITES_MAX = 8;
 
-    private final BuildHistory history;
+    private final ReplicaBuilds history;
     private final ComparedState state;
     private final long self;
 
@@ -35,7 +35,7 @@ final class Rollout {
 
     private boolean uniform;
 
-    Rollout(BuildHistory history, ComparedState state, long self) {
+    Rollout(ReplicaBuilds history, ComparedState state, long self) {
         this.state = state;
         this.history = history;
         this.self = self;

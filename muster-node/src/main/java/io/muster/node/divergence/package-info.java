@@ -4,7 +4,7 @@
  * <p>Every class runs on the applier of its group. The Raft core is not involved: a diverged replica still has a
  * correct log, so it keeps voting and acknowledging.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.divergence;

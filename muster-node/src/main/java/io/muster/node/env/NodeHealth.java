@@ -233,13 +233,6 @@ public final class NodeHealth {
         return seen == null ? null : seen.text;
     }
 
-    /** Returns the component that failed, or null if none did. */
-    @Nullable
-    Part failed() {
-        Failure seen = failure.get();
-        return seen == null ? null : seen.part;
-    }
-
     /** Returns the exception for a call that a stopping or halted node refuses before it has any effect. */
     public MusterException refusal(@Nullable CommandId id) {
         Failure seen = failure.get();

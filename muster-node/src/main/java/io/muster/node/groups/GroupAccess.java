@@ -2,8 +2,8 @@ package io.muster.node.groups;
 
 import io.muster.Host;
 import io.muster.Requests;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.RemoteCall;
-import io.muster.node.call.Request;
 import io.muster.node.loop.PublishedStatus;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodePorts;
@@ -119,7 +119,7 @@ public class GroupAccess {
 
     /** Runs a task on the event loop. Returns false if the loop's queue is full, which drops the task. */
     public boolean onLoop(Runnable task) {
-        return access.loop().requests().offer(new Request.Run(task));
+        return access.loop().requests().offer(new LoopRequest.Run(task));
     }
 
     /** Runs a task on the applier, also while the group is stopped. Returns false if the node is stopping. */

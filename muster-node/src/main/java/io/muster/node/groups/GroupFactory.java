@@ -14,10 +14,10 @@ import io.muster.node.client.GroupReads;
 import io.muster.node.client.RunningGroupView;
 import io.muster.node.client.StatusView;
 import io.muster.node.client.Watches;
-import io.muster.node.divergence.BuildHistory;
 import io.muster.node.divergence.BuildsFile;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceContext;
+import io.muster.node.divergence.ReplicaBuilds;
 import io.muster.node.env.EventHub;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeHealth;
@@ -205,10 +205,10 @@ public record GroupFactory(
                 task -> host.system().start("muster-digest", task));
     }
 
-    private BuildHistory history(int id, CommandHandler handler, Restored restored) {
+    private ReplicaBuilds history(int id, CommandHandler handler, Restored restored) {
         ApplicationBuild build = ApplicationBuild.of(handler);
         if (build == null) {
-            return BuildHistory.none();
+            return ReplicaBuilds.none();
         }
         SnapshotMark snapshot = restored.snapshot();
         return builds.of(id)

@@ -6,9 +6,9 @@ import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.AppliedCall;
 import io.muster.node.call.LoopEvent;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.ReadCall;
 import io.muster.node.call.RemoteCall;
-import io.muster.node.call.Request;
 import io.muster.node.call.Waiter;
 import io.muster.node.call.WriteCall;
 import io.muster.node.membership.AdminRequest;
@@ -322,7 +322,7 @@ public final class GroupDriver {
         coordinator.disconnected(peer);
     }
 
-    void handle(Request request) {
+    void handle(LoopRequest request) {
         if (groupContext.lifetime().over()) {
             groupContext.lifetime().refuse(request);
             return;
@@ -332,7 +332,7 @@ public final class GroupDriver {
             case WriteCall call -> calls.arrive(call, now);
             case ReadCall call when !placement.holds() -> call.mayRun.settleFailure(placement.notHere());
             case ReadCall call -> reads.arrive(call, groupContext.state().applied(), status().commit());
-            case Request.Run run -> run.task.run();
+            case LoopRequest.Run run -> run.task.run();
         }
     }
 

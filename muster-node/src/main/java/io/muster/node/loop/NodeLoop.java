@@ -7,8 +7,8 @@ import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.node.call.LoopEvent;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.ReadCall;
-import io.muster.node.call.Request;
 import io.muster.node.call.WriteCall;
 import io.muster.node.env.TickClock;
 import io.muster.node.request.RequestRouter;
@@ -112,11 +112,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private final Supervisor supervisor;
     private final WakeSignal wakeSignal = new WakeSignal();
     private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, wakeSignal);
-    private final Mailbox<Request> requests;
+    private final Mailbox<LoopRequest> requests;
     private final GroupScheduler groups = new GroupScheduler();
     // The event handler, cached to avoid an allocation in each iteration.
     private final Consumer<LoopEvent> onEvent = this::handle;
-    private final Consumer<Request> onRequest = this::handle;
+    private final Consumer<LoopRequest> onRequest = this::handle;
     private List<Arrival> arrived = new ArrayList<>();
     // The messages and connection events of newly connected peers. They wait here until this node has stored the peer's
     // identity on disk.
@@ -135,7 +135,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         this.transport = transport;
         this.clock = clock;
         this.supervisor = supervisor;
-        this.requests = new Mailbox<>(Request.class, 2 * calls + RUNS, wakeSignal);
+        this.requests = new Mailbox<>(LoopRequest.class, 2 * calls + RUNS, wakeSignal);
         this.log = new Mailbox<>(LogTask.class, 1, wakeSignal);
         this.snapshotWorker = new Mailbox<>(SnapshotTask.class, 1, wakeSignal);
         this.chunks = new Mailbox<>(SnapshotTask.Arrived.class, 1, wakeSignal);
@@ -179,7 +179,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         return events;
     }
 
-    public Mailbox<Request> requests() {
+    public Mailbox<LoopRequest> requests() {
         return requests;
     }
 
@@ -302,9 +302,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         }
     }
 
-    private void handle(Request request) {
+    private void handle(LoopRequest request) {
         GroupDriver group = groups.find(request.group);
-        if (request instanceof Request.Run run) {
+        if (request instanceof LoopRequest.Run run) {
             run.task.run();
         } else if (group != null) {
             group.handle(request);
@@ -331,11 +331,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         transport.close();
     }
 
-    private void refuse(Request request) {
+    private void refuse(LoopRequest request) {
         switch (request) {
             case WriteCall call -> call.fail(supervisor.closing(call.id));
             case ReadCall call -> call.mayRun.settleFailure(supervisor.closing(null));
-            case Request.Run run -> {}
+            case LoopRequest.Run run -> {}
         }
     }
 

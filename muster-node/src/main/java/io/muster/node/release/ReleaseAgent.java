@@ -43,7 +43,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final long process;
     private final @Nullable StopRecord stopRecord;
     private final BooleanSupplier ended;
-    private final Activation activation;
+    private final ReleaseActivation activation;
     private final Donor donor;
     private final ActiveOutline outline;
     private final SnapshotKeeper snapshots;
@@ -81,7 +81,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.process = process;
         this.stopRecord = stopRecord;
         this.ended = ended;
-        this.activation = new Activation(group);
+        this.activation = new ReleaseActivation(group);
         this.outline = new ActiveOutline(group, outlines);
         TailReplay replay = new TailReplay(group, outline);
         this.donor = new Donor(group, replay, process);

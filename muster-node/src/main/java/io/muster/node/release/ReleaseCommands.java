@@ -90,7 +90,7 @@ public final class ReleaseCommands {
         if (pending.target() != group.own()) {
             throw refused("call a node that runs the next release, " + ReleaseLedger.name(pending.target()));
         }
-        LogTail tail = new LogTail(group, view, pending);
+        PassedEntries tail = new PassedEntries(group, view, pending);
         try {
             await("the log was not read", () -> {}, () -> tail.read(() -> {}));
         } catch (IllegalStateException e) {

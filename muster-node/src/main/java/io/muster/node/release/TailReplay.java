@@ -26,7 +26,7 @@ final class TailReplay {
     private final ActiveOutline outline;
     private volatile long seal;
     private boolean known;
-    private @Nullable LogTail tail;
+    private @Nullable PassedEntries tail;
     private @Nullable CompletableFuture<List<Payload>> base;
     private String replayed = "";
     private volatile @Nullable String obstacle;
@@ -72,7 +72,7 @@ final class TailReplay {
         if (seal != pending.seal()) {
             clear();
             seal = pending.seal();
-            tail = new LogTail(group, view, pending);
+            tail = new PassedEntries(group, view, pending);
         }
         try {
             boolean mayDiffer = obstacle == null || known != outline.isKnown(view);
@@ -98,7 +98,7 @@ final class TailReplay {
         return base.resultNow();
     }
 
-    private void begin(ReleaseView view, LogTail read, Runnable wake) {
+    private void begin(ReleaseView view, PassedEntries read, Runnable wake) {
         SortedMap<String, Long> writes = read.writes();
         List<String> changed = outline.changed(view, writes.keySet());
         String names = String.join(", ", changed.subList(0, Math.min(changed.size(), NAMES_MAX)));

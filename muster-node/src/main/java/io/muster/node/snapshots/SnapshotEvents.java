@@ -2,7 +2,7 @@ package io.muster.node.snapshots;
 
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopEvent;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.SnapshotMark;
@@ -11,14 +11,14 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
 /** Passes the output of the snapshot thread to the event loop, which alone talks to replicas and peers. */
-public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<Request> requests, NodePorts node)
+public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> requests, NodePorts node)
         implements SnapshotWorker.Outlets {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
     @Override
     public void send(long peer, Call call) {
         // If the queue is full, the message is dropped and the request is repeated later.
-        requests.offer(new Request.Run(() -> node.send(peer, call)));
+        requests.offer(new LoopRequest.Run(() -> node.send(peer, call)));
     }
 
     @Override

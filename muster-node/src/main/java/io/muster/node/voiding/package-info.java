@@ -15,7 +15,7 @@
  * <p>A write may have been answered by a member that is absent, by an earlier process, or from a lost data directory.
  * Then only an operator can void it. A replica that has run a voided write notices that at the entry which voids it.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.voiding;

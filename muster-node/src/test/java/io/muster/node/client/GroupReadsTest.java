@@ -15,8 +15,8 @@ import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
 import io.muster.duty.WakeSignal;
 import io.muster.node.call.CallLimiter;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.call.ReadCall;
-import io.muster.node.call.Request;
 import io.muster.node.fixture.PlainGroupContext;
 import io.muster.node.loop.GroupContext;
 import io.muster.node.loop.ReadLeases;
@@ -44,7 +44,7 @@ class GroupReadsTest {
     private final PlainGroupContext groupContext = new PlainGroupContext(new ElectionTiming(10, 100, 50), null);
     private final GroupContext group = groupContext.groupContext(1);
     private final ReadLeases readLeases = new ReadLeases();
-    private final Mailbox<Request> requests = new Mailbox<>(Request.class, 100, new WakeSignal());
+    private final Mailbox<LoopRequest> requests = new Mailbox<>(LoopRequest.class, 100, new WakeSignal());
     private final MusterConfig.Limits limits = group.node().config().limits();
     private final CallLimiter limiter = new CallLimiter(limits, groupContext);
     private final GroupReads reads = new GroupReads(group, readLeases, limiter, requests, () -> null);

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.log.LogDevice;
 import io.muster.log.MemoryDevice;
-import io.muster.node.divergence.BuildHistory.Hashes;
-import io.muster.node.divergence.BuildHistory.Run;
+import io.muster.node.divergence.ReplicaBuilds.Hashes;
+import io.muster.node.divergence.ReplicaBuilds.Run;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,7 +32,7 @@ class BuildsFileTest {
 
     @Test
     void theEarlierBuildsAndTheLastStopAreRead() {
-        BuildHistory history = new BuildsFile(files, DIRECTORY).of(1);
+        ReplicaBuilds history = new BuildsFile(files, DIRECTORY).of(1);
         assertEquals(33, history.build());
         assertTrue(history.isUnsettled());
         assertFalse(history.isReleased());
@@ -46,7 +46,7 @@ class BuildsFileTest {
 
     @Test
     void aGroupWithAnActiveReleaseKeepsIt() {
-        BuildHistory history = new BuildsFile(files, DIRECTORY).of(2);
+        ReplicaBuilds history = new BuildsFile(files, DIRECTORY).of(2);
         assertTrue(history.isReleased());
         assertFalse(history.start(44, 0, 310).isUnsettled());
     }

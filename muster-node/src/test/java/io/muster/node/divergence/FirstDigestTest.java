@@ -35,7 +35,7 @@ class FirstDigestTest implements ComparedState {
                     new NodeMetrics(),
                     () -> now,
                     () -> 0,
-                    BuildHistory.none(),
+                    ReplicaBuilds.none(),
                     null,
                     Runnable::run),
             this);

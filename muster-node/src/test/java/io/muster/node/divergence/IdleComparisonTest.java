@@ -59,7 +59,7 @@ class IdleComparisonTest {
                     new NodeMetrics(),
                     () -> now,
                     () -> 0,
-                    BuildHistory.none(),
+                    ReplicaBuilds.none(),
                     null,
                     Runnable::run));
         }

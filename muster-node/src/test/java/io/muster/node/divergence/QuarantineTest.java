@@ -40,7 +40,7 @@ class QuarantineTest {
                 new NodeMetrics(),
                 clock::get,
                 () -> 0,
-                BuildHistory.none(),
+                ReplicaBuilds.none(),
                 null,
                 Runnable::run));
         return detectorAt(1);

@@ -2,7 +2,7 @@ package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.Addon;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Stereotype;
@@ -83,7 +83,7 @@ final class ClassModel {
     static boolean isScheduledByQuarkus(ClassInfo type) {
         return known(() -> type.methods().stream()
                         .anyMatch(method ->
-                                method.hasAnnotation(annotation -> Members.isQuarkusSchedule(annotation.name()))))
+                                method.hasAnnotation(annotation -> ClassMembers.isQuarkusSchedule(annotation.name()))))
                 .orElse(false);
     }
 

@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.lite;
 
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Injections;
-import io.muster.cdi.extension.model.Members;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -81,7 +81,7 @@ final class ReflectedTargets implements InjectionTargets {
 
         /** Returns the methods with an annotation that no subclass overrides, those of superclasses first. */
         private List<AnnotatedMethod<? super T>> methods(Class<? extends Annotation> annotation) {
-            List<Method> visible = Members.methods(type.getJavaClass());
+            List<Method> visible = ClassMembers.methods(type.getJavaClass());
             return type.getMethods().stream()
                     .filter(method -> method.isAnnotationPresent(annotation))
                     .filter(method -> visible.contains(method.getJavaMember())

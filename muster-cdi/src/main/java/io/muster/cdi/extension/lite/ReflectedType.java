@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.lite;
 
 import io.muster.cdi.extension.model.AnnotatedView;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.validation.InjectedConstructor;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.literal.InjectLiteral;
@@ -47,7 +47,7 @@ final class ReflectedType<T> extends AnnotatedView implements AnnotatedType<T> {
         this.type = type;
         InjectedConstructor.of(type)
                 .ifPresent(each -> constructors.add(new ReflectedConstructor((Constructor<T>) each)));
-        for (Class<?> owner : Members.hierarchy(type).toList().reversed()) {
+        for (Class<?> owner : ClassMembers.hierarchy(type).toList().reversed()) {
             Stream.of(owner.getDeclaredMethods())
                     .filter(each -> !each.isSynthetic())
                     .forEach(each -> methods.add(new ReflectedMethod(each)));

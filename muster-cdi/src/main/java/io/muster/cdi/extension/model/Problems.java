@@ -13,16 +13,16 @@ import java.util.TreeSet;
 public final class Problems {
     private static final int PREFIX = "MUSTER-".length();
 
-    private final TreeSet<Problem> found = new TreeSet<>();
+    private final TreeSet<DeploymentProblem> found = new TreeSet<>();
 
     /** Reports a problem that stops the deployment. */
     public void error(int number, String where, String what) {
-        found.add(new Problem(number, false, where, what));
+        found.add(new DeploymentProblem(number, false, where, what));
     }
 
     /** Reports a problem that is only logged. */
     public void warning(int number, String where, String what) {
-        found.add(new Problem(number, true, where, what));
+        found.add(new DeploymentProblem(number, true, where, what));
     }
 
     /** Adds the errors and warnings of the configuration. */
@@ -45,14 +45,17 @@ public final class Problems {
     }
 
     public List<String> warnings() {
-        return found.stream().filter(Problem::warning).map(Problem::toString).toList();
+        return found.stream()
+                .filter(DeploymentProblem::warning)
+                .map(DeploymentProblem::toString)
+                .toList();
     }
 
     /** Returns the exception that lists all errors, or empty if the deployment can continue. */
     public Optional<DeploymentRejectedException> rejection() {
         List<String> errors = found.stream()
                 .filter(problem -> !problem.warning())
-                .map(Problem::toString)
+                .map(DeploymentProblem::toString)
                 .toList();
         return errors.isEmpty() ? Optional.empty() : Optional.of(new DeploymentRejectedException(errors));
     }

@@ -65,7 +65,7 @@ public final class BeanStateMachine
     private @Nullable Rollback rollback;
 
     private final ThrownExceptions thrown = new ThrownExceptions();
-    private final GroupState state;
+    private final BeanGroupState state;
     private final Code code;
     private final ApplicationBuild build;
 
@@ -83,7 +83,7 @@ public final class BeanStateMachine
             ReplicaInstances plain,
             EventQueue events,
             BeanCode classes) {
-        this.state = new GroupState(node, table, beans, plain);
+        this.state = new BeanGroupState(node, table, beans, plain);
         this.code = new Code(classes, new RemoteReads(node, beans, plain));
         this.build = new ApplicationBuild(classes::fingerprint, table.schema(), classes::outline);
         this.events = events;

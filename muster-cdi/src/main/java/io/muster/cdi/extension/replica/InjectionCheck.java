@@ -71,7 +71,7 @@ final class InjectionCheck {
     /** Checks that a property which Muster supplies has a value. */
     void checkProperty(String name, Annotated point) {
         try {
-            ConfigValues.of(point);
+            ConfigPropertyValues.of(point);
         } catch (NoSuchElementException | IllegalArgumentException e) {
             problems.error(
                     1130,
@@ -83,7 +83,7 @@ final class InjectionCheck {
 
     /** Reports a property that only an initializer method receives. Returns whether the point is one. */
     boolean refuseProperty(AnnotatedParameter<?> point) {
-        boolean refused = ConfigValues.isUnsatisfied(point, container);
+        boolean refused = ConfigPropertyValues.isUnsatisfied(point, container);
         if (refused) {
             problems.error(
                     1130,

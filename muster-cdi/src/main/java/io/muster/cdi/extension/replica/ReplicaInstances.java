@@ -58,7 +58,7 @@ public final class ReplicaInstances {
 
         void inject(Map<Class<?>, Object> all) {
             view.neighbours().forEach((field, type) -> set(field, all.get(type)));
-            view.properties().forEach(field -> set(field.getJavaMember(), ConfigValues.of(field)));
+            view.properties().forEach(field -> set(field.getJavaMember(), ConfigPropertyValues.of(field)));
             // also runs initializer methods, which come after the fields
             target.inject(instance, context);
         }
@@ -100,7 +100,8 @@ public final class ReplicaInstances {
         InjectionTarget<T> target = targets.of(view);
         CreationalContext<T> context = container.createCreationalContext(null);
         T instance = neighbours.isEmpty()
-                        && view.parameters().stream().noneMatch(each -> ConfigValues.isUnsatisfied(each, container))
+                        && view.parameters().stream()
+                                .noneMatch(each -> ConfigPropertyValues.isUnsatisfied(each, container))
                 ? target.produce(context)
                 : construct(view, target, context, container);
         if (instance.getClass() != bean.javaClass()) {
@@ -126,8 +127,8 @@ public final class ReplicaInstances {
                 Class<?> neighbour = view.replicatedTarget(parameter);
                 if (neighbour != null) {
                     arguments[seen.getPosition()] = byClass.get(neighbour);
-                } else if (ConfigValues.isUnsatisfied(parameter, container)) {
-                    arguments[seen.getPosition()] = ConfigValues.of(parameter);
+                } else if (ConfigPropertyValues.isUnsatisfied(parameter, container)) {
+                    arguments[seen.getPosition()] = ConfigPropertyValues.of(parameter);
                 } else {
                     arguments[seen.getPosition()] = container.getInjectableReference(point, context);
                 }
@@ -169,7 +170,7 @@ public final class ReplicaInstances {
         view.properties()
                 .forEach(field -> check.checkProperty(field.getJavaMember().getName(), field));
         view.parameters().stream()
-                .filter(parameter -> ConfigValues.isUnsatisfied(parameter, container))
+                .filter(parameter -> ConfigPropertyValues.isUnsatisfied(parameter, container))
                 .forEach(parameter -> check.checkProperty("<init>", parameter));
         if (bean.type().getMethods().stream()
                 .filter(method -> method.isAnnotationPresent(Inject.class))

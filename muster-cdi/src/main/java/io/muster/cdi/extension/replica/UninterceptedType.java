@@ -58,7 +58,7 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
 
         for (AnnotatedField<? super T> field : seen.getFields()) {
             Class<?> neighbour = field.isAnnotationPresent(Inject.class) ? replicatedTarget(field) : null;
-            if (field.isAnnotationPresent(Inject.class) && ConfigValues.isUnsatisfied(field, container)) {
+            if (field.isAnnotationPresent(Inject.class) && ConfigPropertyValues.isUnsatisfied(field, container)) {
                 properties.add(field);
             } else if (neighbour == null) {
                 fields.add(field);
@@ -125,11 +125,12 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
                 "isAnnotationPresent",
                 false);
         List<AnnotatedParameter<T>> parameters = constructor.getParameters().stream()
-                .map(each -> ConfigValues.isUnsatisfied(each, container)
+                .map(each -> ConfigPropertyValues.isUnsatisfied(each, container)
                         ? answering(AnnotatedParameter.class, each, builtIn)
                         : each)
                 .toList();
-        return constructor.getParameters().stream().anyMatch(each -> ConfigValues.isUnsatisfied(each, container))
+        return constructor.getParameters().stream()
+                        .anyMatch(each -> ConfigPropertyValues.isUnsatisfied(each, container))
                 ? answering(AnnotatedConstructor.class, constructor, Map.of("getParameters", parameters))
                 : constructor;
     }

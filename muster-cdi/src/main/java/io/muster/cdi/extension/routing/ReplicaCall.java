@@ -1,6 +1,6 @@
 package io.muster.cdi.extension.routing;
 
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -18,7 +18,7 @@ record ReplicaCall(InvocationContext call, Object replica) implements Invocation
     public @Nullable Object proceed() throws Exception {
         Method method = call.getMethod();
         method.setAccessible(true);
-        return Members.invoke(method, replica, call.getParameters());
+        return ClassMembers.invoke(method, replica, call.getParameters());
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.Write;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -176,7 +176,7 @@ final class ClassCheck {
     }
 
     private void fields() {
-        for (Field field : Members.fields(javaClass).toList()) {
+        for (Field field : ClassMembers.fields(javaClass).toList()) {
             if (Modifier.isPublic(field.getModifiers())
                     && !Modifier.isStatic(field.getModifiers())
                     && !field.isSynthetic()) {

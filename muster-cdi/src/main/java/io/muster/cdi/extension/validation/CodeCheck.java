@@ -3,7 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.ApplyContext;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -164,7 +164,7 @@ final class CodeCheck {
         if (step.use().opcode() != ClassFile.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
             return null;
         }
-        return Members.field(step.type(), step.use().name())
+        return ClassMembers.field(step.type(), step.use().name())
                 .filter(field -> !Modifier.isTransient(field.getModifiers()) && !injected.contains(field))
                 .map(field -> field.getDeclaringClass().getSimpleName() + "." + field.getName())
                 .orElse(null);
@@ -180,7 +180,7 @@ final class CodeCheck {
         }
         return find(
                 receivers(step.type()).stream()
-                        .flatMap(Members::hierarchy)
+                        .flatMap(ClassMembers::hierarchy)
                         .flatMap(at -> Stream.of(at.getDeclaredMethods()))
                         .filter(WriteAnnotations::isWrite),
                 step);

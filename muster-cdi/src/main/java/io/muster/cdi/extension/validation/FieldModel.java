@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -235,6 +235,6 @@ final class FieldModel {
     }
 
     private static @Nullable Field find(Context context, ClassFile.Use use) {
-        return Members.field(context.load(use.owner()), use.name()).orElse(null);
+        return ClassMembers.field(context.load(use.owner()), use.name()).orElse(null);
     }
 }

@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Injections;
-import io.muster.cdi.extension.model.Members;
 import io.muster.codec.TypeVariables;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.inject.Alternative;
@@ -72,7 +72,7 @@ public final class InjectedBeans {
                 .filter(constructor -> !constructor.isSynthetic())
                 .toList();
         List<Executable> all = new ArrayList<>(constructors);
-        Members.hierarchy(bean).forEach(at -> all.addAll(List.of(at.getDeclaredMethods())));
+        ClassMembers.hierarchy(bean).forEach(at -> all.addAll(List.of(at.getDeclaredMethods())));
         all.removeIf(each -> !each.isAnnotationPresent(Inject.class) && !constructors.equals(List.of(each)));
         return all;
     }

@@ -5,7 +5,7 @@ import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.StateField;
 import io.muster.codec.TypeVariables;
@@ -111,7 +111,7 @@ public final class ReadAnalysis {
                         .filter(call -> call.use().name().equals("<init>"))
                         .forEach(call -> created.add(call.owner())),
                 (call, receiver, target) -> !isMusters(target.getDeclaringClass()));
-        Members.hierarchy(bean)
+        ClassMembers.hierarchy(bean)
                 .flatMap(at -> Stream.<Executable>concat(
                         Stream.of(at.getDeclaredConstructors()), Stream.of(at.getDeclaredMethods())))
                 .forEach(walk::enter);
@@ -224,7 +224,7 @@ public final class ReadAnalysis {
         }
         addCallbacks(type);
         List<Class<?>> own =
-                Members.hierarchy(type).takeWhile(at -> !isForeign(at)).toList();
+                ClassMembers.hierarchy(type).takeWhile(at -> !isForeign(at)).toList();
         TypeVariables variables = new TypeVariables(type);
         // A constant of an enum is not decoded, so its fields can hold any implementation of their types.
         return own.stream()

@@ -3,7 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -147,7 +147,7 @@ public final class ReceiverWalk {
             if (instruction.opcode() == opcode && use != null) {
                 // Only getFields has the constants that a class inherits from interfaces.
                 Classes.load(use.owner(), type).stream()
-                        .flatMap(owner -> Stream.concat(Members.fields(owner), Stream.of(owner.getFields())))
+                        .flatMap(owner -> Stream.concat(ClassMembers.fields(owner), Stream.of(owner.getFields())))
                         .filter(field -> field.getName().equals(use.name()))
                         .findFirst()
                         .ifPresent(read::add);

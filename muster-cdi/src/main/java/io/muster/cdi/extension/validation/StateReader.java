@@ -4,7 +4,7 @@ import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
-import io.muster.cdi.extension.model.Members;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -136,7 +136,7 @@ final class StateReader {
         ObjectState state = codecs.of(type.getJavaClass(), this::isState, "");
         Map<String, Field> fields = new HashMap<>();
         Set<String> twice = new HashSet<>();
-        for (Field field : Members.fields(type.getJavaClass()).toList()) {
+        for (Field field : ClassMembers.fields(type.getJavaClass()).toList()) {
             if (!field.isSynthetic() && isState(field) && fields.put(id(field), field) != null) {
                 twice.add(id(field));
             }

@@ -1,7 +1,7 @@
 /**
  * The bytes of a backup: its manifest, chunks, compression and encryption. The storage uses them too.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.backup.format;

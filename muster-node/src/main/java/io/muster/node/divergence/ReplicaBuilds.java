@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * agreed with that of every other replica. A majority proves nothing meanwhile, because two replicas that ran the old
  * build may have lost the same value.
  */
-public final class BuildHistory {
+public final class ReplicaBuilds {
     private static final int RUNS_MAX = 8;
 
     /**
@@ -40,13 +40,13 @@ public final class BuildHistory {
     private volatile long disputedAt;
     private volatile long startSnapshot;
 
-    BuildHistory(Runnable save) {
+    ReplicaBuilds(Runnable save) {
         this.save = save;
     }
 
     /** Returns a history that is not stored, of a group whose build is not known. */
-    public static BuildHistory none() {
-        return new BuildHistory(() -> {});
+    public static ReplicaBuilds none() {
+        return new ReplicaBuilds(() -> {});
     }
 
     /** Returns the fingerprint of the running build, or 0 if it is not known. */
@@ -59,7 +59,7 @@ public final class BuildHistory {
      *
      * @param lastIndex the end of the stored log
      */
-    public synchronized BuildHistory start(long fingerprint, long snapshotIndex, long lastIndex) {
+    public synchronized ReplicaBuilds start(long fingerprint, long snapshotIndex, long lastIndex) {
         startSnapshot = snapshotIndex;
         appliedBefore = stop == null ? lastIndex : stop.last;
         // The first entry holds only the initial members. With an active release, other code applies nothing.
@@ -157,7 +157,7 @@ public final class BuildHistory {
         }
     }
 
-    synchronized BuildHistory read(Unpacker in) {
+    synchronized ReplicaBuilds read(Unpacker in) {
         build = in.integer();
         unsettled = in.bool();
         released = in.bool();

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.admin;
 
 import io.muster.CallInterruptedException;
 import io.muster.Group;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A group that has never had a command does not wait for equal code. If it is also new to this node, it does not
  * wait for absent members. A new cluster is thus protected from its first write.
  */
-final class Activation {
+final class ReleaseActivation {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
@@ -26,7 +26,7 @@ final class Activation {
     private long askAt;
     private volatile @Nullable String obstacle;
 
-    Activation(ReleasedGroup group) {
+    ReleaseActivation(ReleasedGroup group) {
         this.group = group;
         this.askAt = group.now();
     }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * takes the entries that the checkpoint references from earlier batches, and applies later batches under the rules of
  * {@link GroupState}. Recovery passes only intact, valid batches, so any inconsistency is damage.
  */
-final class Replay {
-    private final Checkpoint start;
+final class LogReplay {
+    private final LogCheckpoint start;
     private final String missing;
     private final Groups groups;
     // The latest hard state of each group before the checkpoint, for comparison with the checkpoint.
@@ -32,7 +32,7 @@ final class Replay {
      * @param missing the name of the deleted segment just before the oldest remaining one, for error messages; empty if
      *     there never was one
      */
-    Replay(Checkpoint start, String in, String missing) {
+    LogReplay(LogCheckpoint start, String in, String missing) {
         this.start = start;
         this.file = in;
         this.missing = missing;

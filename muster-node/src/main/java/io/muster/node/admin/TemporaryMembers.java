@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.admin;
 
 import io.muster.ClusterStatus;
 import io.muster.Host;
@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
  * running until the removal is committed, because the old majority may need it. A permanent member carries out the
  * removal, since a node hears no more from a group that has removed it.
  */
-final class TemporaryMembers {
+public final class TemporaryMembers {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String TOPIC = "muster.leave";
@@ -56,7 +56,7 @@ final class TemporaryMembers {
     private long quorumAt;
 
     /** @param removal removes a member from all groups within the given time, or throws */
-    TemporaryMembers(NodeComponents parts, Requests requests, Host host, BiConsumer<String, Duration> removal) {
+    public TemporaryMembers(NodeComponents parts, Requests requests, Host host, BiConsumer<String, Duration> removal) {
         this.parts = parts;
         this.requests = requests;
         this.host = host;
@@ -80,7 +80,7 @@ final class TemporaryMembers {
     }
 
     /** Begins to answer members that leave, and to watch for silent ones. */
-    void start() {
+    public void start() {
         if (parts.config().client()) {
             return;
         }
@@ -144,7 +144,7 @@ final class TemporaryMembers {
     }
 
     /** Has this stopping node removed from the cluster if it is a temporary member, and returns whether it has left. */
-    boolean leave() {
+    public boolean leave() {
         if (!PermanentMembers.isTemporary(parts.config())) {
             return false;
         }

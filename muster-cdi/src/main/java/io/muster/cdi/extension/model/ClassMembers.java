@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and calls the declared and the inherited members of a class. */
-public final class Members {
-    private Members() {}
+public final class ClassMembers {
+    private ClassMembers() {}
 
     /** Returns a class and then its superclasses, without {@code Object}. */
     public static Stream<Class<?>> hierarchy(@Nullable Class<?> type) {

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param firstBatch the number of its first batch; each part is one batch
  * @param parts the payloads, in the layout documented at {@link LocalRecord}
  */
-record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
-    Checkpoint {
+record LogCheckpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
+    LogCheckpoint {
         parts = List.copyOf(parts);
     }
 
@@ -33,18 +33,18 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
         private final List<ByteBuffer> parts = new ArrayList<>();
         private int offset;
         private long firstBatch;
-        private @Nullable Checkpoint first;
-        private @Nullable Checkpoint newest;
+        private @Nullable LogCheckpoint first;
+        private @Nullable LogCheckpoint newest;
 
         /** Returns the segment's first checkpoint, or null until all records of that checkpoint have been added. */
         @Nullable
-        Checkpoint first() {
+        LogCheckpoint first() {
             return first;
         }
 
         /** Returns the newest complete checkpoint found in the segment so far, or null if there is none. */
         @Nullable
-        Checkpoint newest() {
+        LogCheckpoint newest() {
             return newest;
         }
 
@@ -82,7 +82,7 @@ record Checkpoint(int offset, long firstBatch, List<ByteBuffer> parts) {
             }
             parts.add(part);
             if (parts.size() == count) {
-                newest = new Checkpoint(offset, firstBatch, parts);
+                newest = new LogCheckpoint(offset, firstBatch, parts);
                 first = first == null ? newest : first;
                 parts.clear();
             }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each factory throws {@link InaccessibleObjectException} if the class's module is not open to Muster.
  */
-final class Access {
+final class MemberAccess {
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-    private Access() {}
+    private MemberAccess() {}
 
     /** Reads one field or record component of an object. */
     interface Getter {

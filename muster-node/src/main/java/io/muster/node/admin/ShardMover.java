@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.admin;
 
 import io.muster.ClusterStatus;
 import io.muster.Member;
@@ -7,7 +7,7 @@ import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.ShardDirectory;
@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It derives each request from the leader's newest report, so a call can be repeated after any failure.
  */
-final class ShardMover {
+public final class ShardMover {
     private static final long POLL_NANOS = Duration.ofMillis(10).toNanos();
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final @Nullable ShardDirectory directory;
 
-    ShardMover(NodeComponents parts, Mailbox<Request> loop, @Nullable ShardDirectory directory) {
+    public ShardMover(NodeComponents parts, Mailbox<LoopRequest> loop, @Nullable ShardDirectory directory) {
         this.parts = parts;
         this.loop = loop;
         this.directory = directory;
@@ -247,7 +247,7 @@ final class ShardMover {
             AdminRequest request = askAt - now() <= 0 ? step.apply(report) : null;
             if (request != null) {
                 askAt = now() + PAUSE_NANOS;
-                loop.offer(new Request.Run(() -> shard.driver().ask(request, refusal::set)));
+                loop.offer(new LoopRequest.Run(() -> shard.driver().ask(request, refusal::set)));
             }
             parts.environment().park(this, POLL_NANOS);
         }

@@ -10,14 +10,15 @@ import java.util.Comparator;
  * @param where the class, method, field or property
  * @param what the fault and its remedy
  */
-record Problem(int number, boolean warning, String where, String what) implements Comparable<Problem> {
-    private static final Comparator<Problem> ORDER = Comparator.comparingInt(Problem::number)
-            .thenComparing(Problem::where)
-            .thenComparing(Problem::what)
-            .thenComparing(Problem::warning);
+record DeploymentProblem(int number, boolean warning, String where, String what)
+        implements Comparable<DeploymentProblem> {
+    private static final Comparator<DeploymentProblem> ORDER = Comparator.comparingInt(DeploymentProblem::number)
+            .thenComparing(DeploymentProblem::where)
+            .thenComparing(DeploymentProblem::what)
+            .thenComparing(DeploymentProblem::warning);
 
     @Override
-    public int compareTo(Problem other) {
+    public int compareTo(DeploymentProblem other) {
         return ORDER.compare(this, other);
     }
 

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.admin;
 
 import io.muster.Administration;
 import io.muster.Backup;
@@ -10,7 +10,7 @@ import io.muster.inspect.ReplicaAccess;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.backup.OnlineBackup;
 import io.muster.node.backup.RemoteSnapshots;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.release.ReleaseCommands;
 import java.io.OutputStream;
@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /** Implements {@link Administration} by passing each operation to the class that does it, on the caller's thread. */
-final class Administrator implements Administration, ReplicaAccess.Provider {
+public final class Administrator implements Administration, ReplicaAccess.Provider {
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final GroupRegistrar registrar;
     private final ShardMover mover;
     private final MembershipRequests members;
@@ -34,9 +34,9 @@ final class Administrator implements Administration, ReplicaAccess.Provider {
 
     private final ReplicaAccess replicas;
 
-    Administrator(
+    public Administrator(
             NodeComponents parts,
-            Mailbox<Request> loop,
+            Mailbox<LoopRequest> loop,
             ShardMover mover,
             MembershipRequests members,
             RemoteSnapshots snapshots) {

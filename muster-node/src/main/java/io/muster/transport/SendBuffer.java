@@ -9,7 +9,7 @@ import java.nio.channels.WritableByteChannel;
  * write. It grows for a slow peer, up to a limit that the caller enforces, and shrinks once the peer has kept up for a
  * while.
  */
-final class Outbox {
+final class SendBuffer {
     /**
      * The initial buffer size, enough for a handshake and a goodbye. This buffer is on the heap, so that
      * unauthenticated clients cannot use up direct memory.

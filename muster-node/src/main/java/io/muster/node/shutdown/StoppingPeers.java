@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.shutdown;
 
 import io.muster.Host;
 import io.muster.RequestException;
@@ -22,7 +22,7 @@ import java.util.function.BooleanSupplier;
  * Finds out which peers are stopping too. A stopping node accepts no leadership, so nodes that stop together would
  * otherwise wait for each other's transfers. Used by the stopping thread only.
  */
-final class StoppingPeers {
+public final class StoppingPeers {
     private static final String TOPIC = "muster.stopping";
 
     /**
@@ -43,7 +43,7 @@ final class StoppingPeers {
      * Registers the request handler that tells other nodes whether this node is stopping, as reported by {@code
      * stopping}.
      */
-    StoppingPeers(Requests requests, NodeEnvironment environment, BooleanSupplier stopping) {
+    public StoppingPeers(Requests requests, NodeEnvironment environment, BooleanSupplier stopping) {
         this.requests = requests;
         this.environment = environment;
         requests.serve(TOPIC, body -> CompletableFuture.completedFuture(new byte[stopping.getAsBoolean() ? 1 : 0]));
@@ -86,7 +86,7 @@ final class StoppingPeers {
      * peer a query, without waiting for the reply. Always returns false for a peer whose Muster release does not
      * support the query.
      */
-    boolean contains(String peer) {
+    public boolean contains(String peer) {
         CompletableFuture<byte[]> answer = answers.get(peer);
         boolean open = answer != null && !answer.isDone();
         if (answer != null && !open && !answer.isCompletedExceptionally() && answer.join().length > 0) {

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.admin;
 
 import io.muster.CallInterruptedException;
 import io.muster.GroupException;
@@ -10,7 +10,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.GroupLifetime;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lost reply therefore costs only another request. Runs on the caller's thread.
  */
-final class MembershipRequests {
+public final class MembershipRequests {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
     /** The pause before a refused membership change or leadership transfer is requested again. */
@@ -58,10 +58,10 @@ final class MembershipRequests {
     private record Reply(boolean heard, @Nullable MusterException refusal) {}
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final ShardMover mover;
 
-    MembershipRequests(NodeComponents parts, Mailbox<Request> loop, ShardMover mover) {
+    public MembershipRequests(NodeComponents parts, Mailbox<LoopRequest> loop, ShardMover mover) {
         this.parts = parts;
         this.loop = loop;
         this.mover = mover;
@@ -75,7 +75,7 @@ final class MembershipRequests {
     }
 
     /** Removes a temporary member that is stopping or silent. */
-    void removeTemporary(String id, Duration timeout) {
+    public void removeTemporary(String id, Duration timeout) {
         change(List.of(MemberChange.remove(id)), deadline(timeout), false);
     }
 
@@ -334,7 +334,7 @@ final class MembershipRequests {
             }
         };
         if (parts.health().failure() != null
-                || !loop.offer(new Request.Run(() -> localGroup.driver().ask(adminRequest, answer)))) {
+                || !loop.offer(new LoopRequest.Run(() -> localGroup.driver().ask(adminRequest, answer)))) {
             return new Reply(true, parts.health().refusal(null));
         }
         try {

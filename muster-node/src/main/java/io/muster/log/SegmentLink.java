@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  *
  * @param reason 0 first, 1 roll, 2 recovery, 3 repaired (reserved)
  */
-record Link(
+record SegmentLink(
         long segmentSeq,
         long prevSegmentSeq,
         long prevLastBatchSeq,
@@ -27,8 +27,8 @@ record Link(
     static final int ROLL = 1;
     static final int RECOVERY = 2;
 
-    static Link first(long segmentSeq) {
-        return new Link(segmentSeq, 0, 0, 0, 0, segmentSeq, FIRST, 0);
+    static SegmentLink first(long segmentSeq) {
+        return new SegmentLink(segmentSeq, 0, 0, 0, 0, segmentSeq, FIRST, 0);
     }
 
     /**
@@ -36,8 +36,8 @@ record Link(
      * previous segment as this record does. {@code seq} is the copy's segment number, and {@code carried} is the number
      * of log records copied.
      */
-    Link copiedTo(long seq, int carried) {
-        return new Link(
+    SegmentLink copiedTo(long seq, int carried) {
+        return new SegmentLink(
                 seq,
                 prevSegmentSeq,
                 prevLastBatchSeq,
@@ -56,9 +56,9 @@ record Link(
         RecordFormat.putLocal(LocalRecord.LINK, 0, 0, segmentSeq, payload, target);
     }
 
-    static Link read(ByteBuffer source, int at) {
+    static SegmentLink read(ByteBuffer source, int at) {
         int payload = at + RecordFormat.HEADER;
-        return new Link(
+        return new SegmentLink(
                 RecordFormat.index(source, at),
                 source.getLong(payload),
                 source.getLong(payload + 8),

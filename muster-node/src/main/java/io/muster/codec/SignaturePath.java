@@ -6,10 +6,10 @@ package io.muster.codec;
  * @param path names from the outside in, joined by ": "
  * @param declared the type as it is declared there
  */
-record Place(String path, String declared) {
+record SignaturePath(String path, String declared) {
 
-    Place into(String name, String type) {
-        return new Place(path.isEmpty() ? name : path + ": " + name, type);
+    SignaturePath into(String name, String type) {
+        return new SignaturePath(path.isEmpty() ? name : path + ": " + name, type);
     }
 
     String full() {

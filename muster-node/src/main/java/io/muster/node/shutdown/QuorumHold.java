@@ -1,9 +1,9 @@
-package io.muster.node;
+package io.muster.node.shutdown;
 
 import io.muster.Host;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
@@ -25,19 +25,19 @@ import java.util.Set;
  * <p>A StatefulSet with the parallel policy stops a second pod at once if its template changes during a rollout. Of
  * several stopping voters, those with the lower keys go first, so that they do not wait for each other.
  */
-final class QuorumHold {
+public final class QuorumHold {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private final NodeComponents parts;
-    private final Mailbox<Request> loop;
+    private final Mailbox<LoopRequest> loop;
     private final StoppingPeers peers;
     private final Host host;
     private final long self;
     private final IdentityHashMap<LocalGroup, Integer> transfers = new IdentityHashMap<>();
 
-    QuorumHold(NodeComponents parts, Mailbox<Request> loop, StoppingPeers peers, Host host) {
+    public QuorumHold(NodeComponents parts, Mailbox<LoopRequest> loop, StoppingPeers peers, Host host) {
         this.parts = parts;
         this.loop = loop;
         this.peers = peers;
@@ -46,7 +46,7 @@ final class QuorumHold {
     }
 
     /** Returns when no group needs this node, at the deadline, or at an interrupt. */
-    void await() {
+    public void await() {
         Duration limit = parts.config().get(RuntimeKeys.SHUTDOWN_AWAIT_QUORUM);
         long deadline = host.nanoTime() + limit.toNanos();
         try {
@@ -77,7 +77,7 @@ final class QuorumHold {
             int attempt = transfers.merge(group, 1, Integer::sum);
             AdminRequest request = AdminRequest.leader(voters.get(attempt % voters.size()));
             // The next round repeats a request that is dropped or refused.
-            var unused = loop.offer(new Request.Run(() -> group.driver().ask(request, refusal -> {})));
+            var unused = loop.offer(new LoopRequest.Run(() -> group.driver().ask(request, refusal -> {})));
         }
     }
 

@@ -28,8 +28,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  * Supplies the {@code @ConfigProperty} values for which the container has no bean. A runtime creates those beans only
  * for the types that its managed beans inject, and a replicated class is no managed bean.
  */
-final class ConfigValues {
-    private ConfigValues() {}
+final class ConfigPropertyValues {
+    private ConfigPropertyValues() {}
 
     /** Returns whether an injection point is a property that the container cannot supply. */
     static boolean isUnsatisfied(Annotated point, BeanManager container) {

@@ -1,4 +1,4 @@
-package io.muster.node;
+package io.muster.node.admin;
 
 import io.muster.Administration;
 import io.muster.Consistency;
@@ -8,7 +8,7 @@ import io.muster.codec.Excerpt;
 import io.muster.log.LogStore;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.call.LockedSection;
-import io.muster.node.call.Request;
+import io.muster.node.call.LoopRequest;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Entry;
@@ -55,8 +55,8 @@ final class ReplicaInspection {
                 .max()
                 .orElse(0);
         while (true) {
-            call.offer(
-                    new Request.Run(() -> store.marks(id).forEach(group.driver().log()::compact)));
+            call.offer(new LoopRequest.Run(
+                    () -> store.marks(id).forEach(group.driver().log()::compact)));
             long first = read(0, 0).first();
             if (first > included) {
                 return first;
@@ -103,7 +103,7 @@ final class ReplicaInspection {
                     start > last ? List.of() : log.read(id, start, Math.min(last, start + limit - 1), PAGE_BYTES);
             result.complete(new Stored(first, last, entries));
         };
-        call.offer(new Request.Run(() -> group.driver().log().query(query)));
+        call.offer(new LoopRequest.Run(() -> group.driver().log().query(query)));
         while (!result.isDone()) {
             call.pause("the log of group '" + name + "' was not read");
         }

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * that lacks one of them is older and could drop state, so it refuses the snapshot. A switch to another release clears
  * the list, because no command before it is applied again.
  */
-final class GroupState {
+final class BeanGroupState {
     /** The version of the state's encoding. The oldest encoding has the log time in its place. */
     private static final int FORM = 2;
     /** The marker before the list of commands. It cannot be the name of a bean. */
@@ -56,7 +56,7 @@ final class GroupState {
     /** Whether the state that is being loaded is another release's. */
     private boolean adopting;
 
-    GroupState(Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
+    BeanGroupState(Object node, CommandTable table, List<ReplicatedBean<?>> beans, ReplicaInstances plain) {
         this.table = table;
         this.beans = beans;
         this.plain = plain;
@@ -213,7 +213,7 @@ final class GroupState {
         List<LongSupplier> frozen = beans.stream()
                 .map(bean -> bean.state().freezeDigest(plain.of(bean)))
                 .toList();
-        return () -> frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(0, GroupState::then);
+        return () -> frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(0, BeanGroupState::then);
     }
 
     SortedMap<String, Long> digests() {

@@ -15,19 +15,19 @@ import java.util.Set;
  * @param current the name in the source code
  * @param accepted the names that are read: those given by {@link Formerly}, then the current one
  */
-record Names(String current, List<String> accepted) {
-    static Names of(String current) {
-        return new Names(current, List.of(current));
+record StoredNames(String current, List<String> accepted) {
+    static StoredNames of(String current) {
+        return new StoredNames(current, List.of(current));
     }
 
-    static Names of(String current, AnnotatedElement element) {
+    static StoredNames of(String current, AnnotatedElement element) {
         Formerly formerly = element.getAnnotation(Formerly.class);
         Set<String> accepted = new LinkedHashSet<>(formerly == null ? List.of() : List.of(formerly.value()));
         accepted.add(current);
-        return new Names(current, List.copyOf(accepted));
+        return new StoredNames(current, List.copyOf(accepted));
     }
 
-    static Names of(Class<?> type) {
+    static StoredNames of(Class<?> type) {
         return of(type.getSimpleName(), type);
     }
 
@@ -45,9 +45,10 @@ record Names(String current, List<String> accepted) {
      *
      * @param dropped the names listed in {@code @Dropped}, which must no longer be in use
      */
-    static void check(Collection<Names> siblings, Set<String> dropped, ShapeBuilder builder, Place place) {
+    static void check(
+            Collection<StoredNames> siblings, Set<String> dropped, ShapeBuilder builder, SignaturePath place) {
         Map<String, String> owners = new HashMap<>();
-        for (Names names : siblings) {
+        for (StoredNames names : siblings) {
             for (String name : names.accepted()) {
                 String other = owners.putIfAbsent(name, names.current());
                 if (name.isBlank() || name.contains(".")) {

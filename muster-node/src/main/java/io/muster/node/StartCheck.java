@@ -15,7 +15,7 @@ import java.util.List;
  * <p>Recovery runs on the applier, and a large state takes long. The start therefore waits only briefly; a later
  * finding halts the node with the same message.
  */
-final class RecoveryCheck {
+final class StartCheck {
     /** The texts by which the failure of a recovery shows that the application does not fit its stored data. */
     private static final List<String> MISMATCHES =
             List.of("add @Formerly(", "which this build does not know", "it contains a bean ", " may have moved to ");
@@ -23,7 +23,7 @@ final class RecoveryCheck {
     private static final long WAIT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
 
-    private RecoveryCheck() {}
+    private StartCheck() {}
 
     /**
      * Waits briefly for the groups to recover their state. Closes the node and throws if recovery failed because the

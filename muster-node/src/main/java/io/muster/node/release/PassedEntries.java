@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The entries that a standby has passed since its newest snapshot. Confined to its caller. */
-final class LogTail {
+final class PassedEntries {
     private final ReleasedGroup group;
     private final long seal;
     private final long opened;
@@ -27,7 +27,7 @@ final class LogTail {
     private @Nullable CompletableFuture<List<Entry>> page;
     private long bytes;
 
-    LogTail(ReleasedGroup group, ReleaseView view, Switch pending) {
+    PassedEntries(ReleasedGroup group, ReleaseView view, Switch pending) {
         this.group = group;
         this.seal = pending.seal();
         this.opened = view.ledger().opened();
