@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The bean page lists exactly the problems that deployment can report. */
+/** The page of deployment problems lists exactly the problems that deployment can report. */
 @Tag("slow")
 class ProblemPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (1\\d{3})( W)? \\|");
@@ -47,7 +47,7 @@ class ProblemPageTest {
         reported.removeIf(number -> number.startsWith("15"));
         Set<String> listed = new TreeSet<>();
         Set<String> marked = new TreeSet<>();
-        ROW.matcher(Files.readString(Checkout.ROOT.resolve("src/site/markdown/replicated-beans.md")))
+        ROW.matcher(Files.readString(Checkout.ROOT.resolve("src/site/markdown/reference/deployment-problems.md")))
                 .results()
                 .forEach(row -> {
                     listed.add(row.group(1));
