@@ -2,6 +2,7 @@ package io.muster;
 
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
+import io.muster.spi.QueryHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

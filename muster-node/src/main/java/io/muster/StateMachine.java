@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.spi.QueryHandler;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import java.util.function.Consumer;

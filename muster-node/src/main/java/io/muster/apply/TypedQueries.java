@@ -1,13 +1,13 @@
 package io.muster.apply;
 
 import io.muster.Group;
-import io.muster.QueryHandler;
 import io.muster.codec.Losses;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
+import io.muster.spi.QueryHandler;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

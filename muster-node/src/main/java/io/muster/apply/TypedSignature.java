@@ -1,11 +1,11 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
-import io.muster.QueryHandler;
 import io.muster.StateMachine;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.spi.QueryHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;

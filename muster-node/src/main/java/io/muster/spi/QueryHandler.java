@@ -1,5 +1,7 @@
-package io.muster;
+package io.muster.spi;
 
+import io.muster.Group;
+import io.muster.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
