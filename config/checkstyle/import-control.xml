@@ -121,7 +121,7 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="apply">
-    <allow pkg="io.muster.(raft|spi|codec|bytecode|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|read|codec|bytecode|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="tls">
@@ -386,6 +386,7 @@
 
   <!-- Benchmarks measure internal classes too. -->
   <subpackage name="bench">
+    <allow pkg="jdk.jfr"/>
     <allow pkg="jakarta"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="org.jboss.weld.environment.se"/>

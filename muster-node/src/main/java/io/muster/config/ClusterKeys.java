@@ -15,8 +15,7 @@ public final class ClusterKeys {
     public static final ConfigKey<Preset> PRESET = KEYS.choice("muster.preset", "development", "testing", "production")
             .component(MusterConfig::preset)
             .byDefault("production")
-            .describe("Selects the defaults of unset keys. Apart from them, only `development` differs: its node"
-                    + " [starts after any edit](changing-beans.md#after-a-crash). Under"
+            .describe("Selects the defaults of unset keys, and some behavior; see the top of this page. Under"
                     + " `@QuarkusTest`, `@HelidonTest` and Weld's JUnit extensions the default is `testing`.");
 
     public static final ConfigKey<String> NODE_ID = KEYS.text("muster.node.id")

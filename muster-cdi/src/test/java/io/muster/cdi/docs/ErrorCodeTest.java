@@ -68,8 +68,8 @@ class ErrorCodeTest {
 
     private static List<String> entries() throws IOException {
         Path manual = Checkout.ROOT.resolve("src/site/markdown");
-        String text =
-                Files.readString(manual.resolve("errors.md")) + Files.readString(manual.resolve("reference/deployment-problems.md"));
+        String text = Files.readString(manual.resolve("errors.md"))
+                + Files.readString(manual.resolve("reference/deployment-problems.md"));
         return ENTRY.matcher(text).results().map(entry -> entry.group(2)).toList();
     }
 

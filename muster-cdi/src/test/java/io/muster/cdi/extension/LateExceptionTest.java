@@ -96,9 +96,10 @@ class LateExceptionTest {
 
         @Write
         @DeterminismReviewed("refused calls count too")
-        public void counts(long cents) {
+        public long counts(long cents) {
             calls++;
             require(cents > 0);
+            return calls;
         }
     }
 
