@@ -132,8 +132,8 @@ class SnapshotCrashTest {
         while (writer.recover()) {
             assertTrue(writer.length() <= BYTES);
         }
-        assertEquals(8 * CHUNK, writer.length());
-        writer.write(all, 8 * CHUNK, BYTES - 8 * CHUNK);
+        assertEquals(2 * CHUNK, writer.length());
+        writer.write(all, 2 * CHUNK, BYTES - 2 * CHUNK);
         writer.commit();
         disk.restart(random, 0);
         assertArrayEquals(all, Snapshots.read(Snapshots.open(disk), 1, mark));

@@ -154,7 +154,7 @@ class SnapshotStoreTest {
             take(Snapshots.open(other), 1, 40, 1500);
             assertEquals(1, other.list("snap").size(), "files after a failure of operation " + operation);
         }
-        assertEquals(22, refused, "create, header, 15 chunks, force, trailer, force, rename, force of the directory");
+        assertEquals(28, refused, "create, header, 15 chunks, 7 forces, trailer, force, rename, directory force");
     }
 
     @Test
