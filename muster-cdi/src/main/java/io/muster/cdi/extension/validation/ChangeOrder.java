@@ -28,6 +28,9 @@ final class ChangeOrder {
     private record Change(String field, String operation) {}
 
     private final Map<CallChain, MethodBody> bodies = new HashMap<>();
+    /** The instructions that can follow each one that leads to a change. */
+    private final Map<Site, BitSet> successors = new HashMap<>();
+
     private final Map<Site, Change> changes = new LinkedHashMap<>();
     private final Map<Site, Class<?>> exceptions = new LinkedHashMap<>();
 
@@ -72,10 +75,13 @@ final class ChangeOrder {
             if (body == null || !from.chain().equals(to.chain())) {
                 return false;
             }
+            BitSet after = successors.computeIfAbsent(from, site -> reachable(body, site.index()));
+            // In a loop, an earlier iteration may have changed something.
             boolean reportsNoChange = depth == toChange.size() - 1
                     && CONDITIONAL.matcher(change.operation()).matches()
+                    && !after.get(from.index())
                     && isDecidedNext(body, from.index(), to.index());
-            if (!reportsNoChange && leads(body, from.index(), to.index())) {
+            if (!reportsNoChange && after.get(to.index())) {
                 return true;
             }
             if (from.index() != to.index()) {
@@ -85,7 +91,7 @@ final class ChangeOrder {
         return false;
     }
 
-    private static boolean leads(MethodBody body, int from, int to) {
+    private static BitSet reachable(MethodBody body, int from) {
         BitSet reached = new BitSet();
         Deque<Integer> open = new ArrayDeque<>(body.instructions().get(from).successors());
         while (!open.isEmpty()) {
@@ -95,15 +101,14 @@ final class ChangeOrder {
                 open.addAll(body.instructions().get(at).successors());
             }
         }
-        return reached.get(to);
+        return reached;
     }
 
-    /** Returns whether the first branch after an instruction leads straight to another, and no loop repeats them. */
+    /** Returns whether the first branch after an instruction leads straight to another. */
     private static boolean isDecidedNext(MethodBody body, int from, int to) {
         List<Instruction> code = body.instructions();
         int branch = nextBranch(code, from);
-        return !leads(body, from, from)
-                && code.get(branch).successors().stream().anyMatch(next -> next <= to && to <= nextBranch(code, next));
+        return code.get(branch).successors().stream().anyMatch(next -> next <= to && to <= nextBranch(code, next));
     }
 
     /** Returns the end of the straight code that begins at an instruction. */

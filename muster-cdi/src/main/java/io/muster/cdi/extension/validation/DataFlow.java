@@ -84,7 +84,7 @@ final class DataFlow {
      * @param reached for each input that reaches state or result, what it reaches
      * @param neverAccepted the inputs that come from a field with which no earlier release deployed a bean
      * @param thrown the classes of the exceptions that the code creates and does not catch
-     * @param order the places of those exceptions and of the changes
+     * @param lateException describes one of them that can follow a change of the state, or is null
      */
     record Findings(
             Map<String, String> changes,
@@ -92,7 +92,7 @@ final class DataFlow {
             Map<Nondeterminism, String> reached,
             Set<Nondeterminism> neverAccepted,
             Set<Class<?>> thrown,
-            ChangeOrder order) {}
+            @Nullable String lateException) {}
 
     /**
      * A call from outside the analyzed code.
@@ -172,7 +172,13 @@ final class DataFlow {
         } while (version != heap.version() + fields.version());
         sources.removeIf(source -> reseeds && source.kind() == Kind.RANDOM_FIELD);
         reached.keySet().removeIf(this::isOverwritten);
-        return new Findings(changes, sources, reached, fields.neverAccepted(), escaping, order);
+        return new Findings(
+                changes,
+                sources,
+                reached,
+                fields.neverAccepted(),
+                escaping,
+                order.lateException().orElse(null));
     }
 
     /** Returns the result of the last call that was analyzed. */

@@ -71,17 +71,15 @@ final class FlowCheck {
     }
 
     private void reportLateException(Method write, Findings findings) {
-        Write options = write.getAnnotation(Write.class);
+        Write options = table.annotation(write, Write.class);
         if (options == null || !options.rollback()) {
-            findings.order()
-                    .lateException()
+            Optional.ofNullable(findings.lateException())
                     .ifPresent(text -> problems.warning(
                             1133,
                             table.where(write),
                             text
                                     + ". Unlike a transaction, a write keeps the changes before its"
-                                    + " exception. Check before the first change, or use @Write(rollback = true)"
-                                    + ACCEPT));
+                                    + " exception. Check before the first change, or use @Write(rollback = true)"));
         }
     }
 
