@@ -22,7 +22,7 @@ final class StackTraces {
                     + "|com\\.sun\\.(ejb|enterprise|proxy)|io\\.smallrye\\.faulttolerance"
                     + "|java\\.lang\\.(reflect|invoke)|jdk\\.(internal\\.reflect|proxy\\d+))\\..*"
                     + "|io\\.muster\\.cdi\\.service\\.(BeanAccess|WorkflowBinding|ActivityInterceptor)"
-                    + "|io\\.muster\\.cdi\\.extension\\.model\\.Members"
+                    + "|io\\.muster\\.cdi\\.extension\\.model\\.ClassMembers"
                     + "|io\\.muster\\.service\\.(internal\\.InternalCallers|workflow\\.internal\\.WorkflowCatalog)"
                     + "|.*(\\$\\$_Weld|_Subclass|_ClientProxy|\\$Proxy|\\$\\$Owb).*");
 
