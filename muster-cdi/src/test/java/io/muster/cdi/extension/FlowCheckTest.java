@@ -59,13 +59,14 @@ class FlowCheckTest {
 
     @Test
     void otherNondeterminismIsAWarning() {
-        // One of these writes also throws after a change.
+        List<String> found = problems(NondeterministicBeans.Timing.class, "error");
+        List<String> late =
+                found.stream().filter(line -> line.contains("MUSTER-1133")).toList();
+        assertEquals(List.of("warning MUSTER-1133 Timing.slowWarning"), places(late));
         assertOnePerMethod(
                 "warning MUSTER-1122",
                 NondeterministicBeans.Timing.class,
-                problems(NondeterministicBeans.Timing.class, "error").stream()
-                        .filter(line -> !line.contains("MUSTER-1133"))
-                        .toList());
+                found.stream().filter(line -> !late.contains(line)).toList());
     }
 
     @Test
