@@ -4,6 +4,7 @@ import io.muster.LargeMap;
 import io.muster.codec.Codecs;
 import io.muster.codec.Frozen;
 import io.muster.codec.LiveState;
+import io.muster.codec.ObjectState;
 import io.muster.codec.Unpacker;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -63,7 +64,8 @@ public final class StateSpeed {
     }
 
     private static LiveState state(Object instance) {
-        return new Codecs(List.of()).of(instance.getClass(), field -> true, "").of(instance);
+        return ObjectState.find(new Codecs(List.of()), instance.getClass(), field -> true, "")
+                .of(instance);
     }
 
     private static void measure(String name, LiveState from, LiveState to) {

@@ -12,6 +12,7 @@ import io.muster.codec.CommandSchema;
 import io.muster.codec.Excerpt;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
+import io.muster.codec.ObjectState;
 import io.muster.codec.StateObject;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.Unpacker;
@@ -292,9 +293,7 @@ public final class TypedStateMachine
         // Older Muster versions cannot digest these field types. A different fingerprint keeps their nodes from
         // comparing digests with this one.
         boolean laterTypes = state instanceof MachineState.ByFields
-                && !new Codecs()
-                        .original()
-                        .of(machine.getClass(), field -> true, "")
+                && !ObjectState.find(new Codecs().original(), machine.getClass(), field -> true, "")
                         .problems()
                         .isEmpty();
         return ReleaseFingerprint.of(machine.getClass()) + (laterTypes ? 1 : 0);

@@ -1,11 +1,8 @@
 package io.muster.codec;
 
-import io.muster.json.JsonText;
 import java.util.BitSet;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -52,12 +49,12 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if a value cannot be encoded; nothing has been sent
      */
     public byte[] encode(@Nullable Object[] arguments) {
-        return write(arguments, SortOrders.Policy.REFUSE, SpareBuffers.take()).finish(0);
+        return write(arguments, OrderPolicy.REFUSE, SpareBuffers.take()).finish(0);
     }
 
     /** Encodes a call as an array of two names and a binary value, which holds what {@link #encode} returns. */
     public byte[] encodeCall(String owner, String method, @Nullable Object[] arguments) {
-        Packer out = write(arguments, SortOrders.Policy.REFUSE, SpareBuffers.take());
+        Packer out = write(arguments, OrderPolicy.REFUSE, SpareBuffers.take());
         int size = out.size();
         out.tuple(3);
         out.string(owner);
@@ -73,17 +70,17 @@ public final class ArgumentsCodec {
      * @throws NotEncodableException if an argument cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable Object[] arguments) {
-        return write(arguments, SortOrders.Policy.IGNORE, SpareBuffers.take()).finish(0);
+        return write(arguments, OrderPolicy.IGNORE, SpareBuffers.take()).finish(0);
     }
 
     /** Like {@link TypeCodec#withFormerJson}, for encoded arguments. */
     public byte[] withFormerJson(byte[] encoded) {
         Packer out = SpareBuffers.take();
         out.useFormerJson();
-        return write(decode(encoded), SortOrders.Policy.IGNORE, out).finish(0);
+        return write(decode(encoded), OrderPolicy.IGNORE, out).finish(0);
     }
 
-    private Packer write(@Nullable Object[] arguments, SortOrders.Policy policy, Packer out) {
+    private Packer write(@Nullable Object[] arguments, OrderPolicy policy, Packer out) {
         checkCount(arguments);
         out.sortOrders(policy);
         out.beSorted();
@@ -125,54 +122,21 @@ public final class ArgumentsCodec {
     }
 
     /**
-     * Returns encoded arguments as a JSON object by parameter name; see {@link TypeCodec#toJson}.
-     *
-     * @param sensitive members and parameters to mask besides the annotated ones
-     * @throws MalformedValueException if the bytes are not arguments of this method
-     */
-    public String toJson(byte[] encoded, Set<String> sensitive) {
-        Masks masks = new Masks(sensitive);
-        return JsonText.write(tree(encoded, new JsonView(masks), masks));
-    }
-
-    /**
-     * Returns opaque identifiers of the parameters and nested members that are marked as sensitive. {@link #toJson}
+     * Returns opaque identifiers of the parameters and nested members that are marked as sensitive. A view
      * takes them to mask those values, even in another version of the application.
      */
     public Set<String> sensitiveFields() {
         return sensitiveFields;
     }
 
-    /** Returns the sensitive values in encoded arguments as strings, for redacting messages. */
-    public List<String> secrets(byte[] encoded) {
-        return sensitiveFields.isEmpty() ? List.of() : JsonView.secretsOf(view -> tree(encoded, view, Masks.NONE));
+    /** Returns the name of a parameter. */
+    public String name(int parameter) {
+        return names.get(parameter);
     }
 
-    /**
-     * Returns the arguments for display, keyed by parameter name. Large values are shortened and sensitive ones are
-     * masked; see {@link Excerpt}.
-     */
-    public Map<String, @Nullable Object> excerpt(@Nullable Object[] arguments) {
-        Excerpt excerpt = new Excerpt(Excerpt.COMMAND_ELEMENTS);
-        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        for (int i = 0; i < parameters.size(); i++) {
-            tree.put(
-                    names.get(i),
-                    annotated.get(i)
-                            ? Masks.HIDDEN
-                            : excerpt.tree(parameters.get(i).shape(), arguments[i]));
-        }
-        return tree;
-    }
-
-    private Object tree(byte[] encoded, JsonView view, Masks masks) {
-        @Nullable Object[] values = decode(encoded);
-        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        for (int i = 0; i < values.length; i++) {
-            boolean hidden = annotated.get(i) || masks.mustMask(where, names.get(i), i, values.length);
-            tree.put(names.get(i), view.tree(parameters.get(i).shape(), values[i], hidden));
-        }
-        return tree;
+    /** Returns whether a parameter is annotated as sensitive, or described by some masks. */
+    public boolean isSensitive(int parameter, Masks masks) {
+        return annotated.get(parameter) || masks.mustMask(where, names.get(parameter), parameter, parameters.size());
     }
 
     private void checkCount(@Nullable Object[] arguments) {

@@ -1,6 +1,8 @@
 package io.muster.codec;
 
 import java.lang.reflect.Array;
+import java.util.AbstractList;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes arrays other than {@code byte[]}. */
@@ -13,7 +15,7 @@ record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object
         int count = Array.getLength(value);
         out.array(count);
         for (int i = 0; i < count; i++) {
-            out.value(inner, Array.get(value, i), null);
+            Tracker.write(out, inner, Array.get(value, i), null);
         }
         out.end();
     }
@@ -29,7 +31,7 @@ record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object
                 System.arraycopy(array, 0, larger, 0, capacity);
                 array = larger;
             }
-            Array.set(array, i, in.value(inner, null));
+            Array.set(array, i, NoteReader.next(in, inner, null));
         }
         in.end();
         return array;
@@ -60,5 +62,22 @@ record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object
     @Override
     public @Nullable Object missing() {
         return Array.newInstance(element, 0);
+    }
+
+    /** Returns a collection itself, or a view of an array of any type. */
+    static Collection<?> elementsOf(Object value) {
+        return value instanceof Collection<?> collection
+                ? collection
+                : new AbstractList<@Nullable Object>() {
+                    @Override
+                    public @Nullable Object get(int index) {
+                        return Array.get(value, index);
+                    }
+
+                    @Override
+                    public int size() {
+                        return Array.getLength(value);
+                    }
+                };
     }
 }

@@ -46,7 +46,7 @@ final class ClassShapes {
                                 inner)
                         .sensitiveIf(component.isAnnotationPresent(Sensitive.class))
                         .withField(
-                                Restorer.isContainer(inner)
+                                Shape.isContainer(inner)
                                         ? MemberAccess.getter(raw.getDeclaredField(component.getName()))
                                         : null));
             }
@@ -79,9 +79,15 @@ final class ClassShapes {
             return null;
         }
         // A separate builder, because the caller reports the problems of the fields.
-        List<Field> fields = OwnedField.of(type, place, f -> true, new ShapeBuilder(Map.of(), Map.of(), null)).stream()
-                .map(OwnedField::field)
-                .toList();
+        List<Field> fields =
+                OwnedField.of(
+                                type,
+                                place,
+                                f -> true,
+                                ShapeCache.of(List.of()).original().builder())
+                        .stream()
+                        .map(OwnedField::field)
+                        .toList();
         try {
             return MatchingConstructor.find(type.raw(), fields) == null ? BlankInstances.ofBuilder(type.raw()) : null;
         } catch (InaccessibleObjectException reportedByTheCaller) {

@@ -3,16 +3,12 @@ package io.muster.codec;
 import io.muster.MusterConfig;
 import io.muster.config.StorageKeys;
 import io.muster.spi.ValueCodec;
-import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * types.
  */
 public final class Codecs {
-    private final Map<Class<?>, Shape<Object>> foreign = new HashMap<>();
-    private final Map<Resolved, Shape<?>> known = new HashMap<>();
-    private final @Nullable JsonTypes json;
+    private final ShapeCache shapes;
     private @Nullable Codecs original;
 
     /** Creates an instance with the {@link ValueCodec}s that the context class loader finds. */
@@ -37,19 +31,11 @@ public final class Codecs {
      * Creates a codec factory that uses the given custom codecs for their types. Two codecs for one type are rejected.
      */
     public Codecs(Iterable<? extends ValueCodec<?>> valueCodecs) {
-        json = new JsonTypes();
-        for (ValueCodec<?> codec : valueCodecs) {
-            Shape<Object> other = foreign.put(codec.type(), ValueCodecShape.of(codec));
-            if (other != null) {
-                throw new IllegalArgumentException(
-                        "two value codecs for " + codec.type().getName() + ", one is " + codec + "; remove one");
-            }
-        }
+        this(ShapeCache.of(valueCodecs));
     }
 
-    private Codecs(Map<Class<?>, Shape<Object>> foreign, @Nullable JsonTypes json) {
-        this.foreign.putAll(foreign);
-        this.json = json;
+    private Codecs(ShapeCache shapes) {
+        this.shapes = shapes;
     }
 
     /**
@@ -58,7 +44,7 @@ public final class Codecs {
     public static void configure(MusterConfig config) {
         String names = config.get(StorageKeys.CODEC_JSON_TYPES).orElse(null);
         if (names != null) {
-            JsonTypes.configure(
+            ShapeCache.storeAsJson(
                     Stream.of(names.split(",", -1)).map(String::strip).toList());
         }
     }
@@ -80,7 +66,7 @@ public final class Codecs {
     @SuppressWarnings("unchecked")
     public <T> TypeCodec<T> of(Type type, String where) {
         List<CodecProblem> problems = new ArrayList<>();
-        Shape<Object> shape = shape(type, where, problems);
+        Shape<Object> shape = shapes.shape(type, where, problems);
         if (!problems.isEmpty()) {
             throw CodecProblem.exception(problems);
         }
@@ -90,39 +76,13 @@ public final class Codecs {
     /** Returns the reasons why a type has no codec; empty if {@link #of(Type, String)} would succeed. */
     public List<CodecProblem> problems(Type type, String where) {
         List<CodecProblem> problems = new ArrayList<>();
-        shape(type, where, problems);
+        shapes.shape(type, where, problems);
         return List.copyOf(problems);
     }
 
-    private Shape<Object> shape(Type type, String where, List<CodecProblem> problems) {
-        ShapeBuilder builder = builder();
-        Shape<Object> shape = builder.shape(type, null, where);
-        keep(builder, problems);
-        return shape;
-    }
-
-    /** Returns an instance for the same types that shares nothing mutable with this one. */
-    Codecs detached() {
-        return detached(foreign, json != null);
-    }
-
-    static Codecs detached(Map<Class<?>, Shape<Object>> foreign, boolean allTypes) {
-        return new Codecs(foreign, allTypes ? new JsonTypes() : null);
-    }
-
-    ShapeBuilder builder() {
-        return new ShapeBuilder(known, foreign, json);
-    }
-
-    /**
-     * Appends the problems that a builder has found to {@code problems}. If it found none, caches the shapes (per-type
-     * encoders) that it built, so that later codecs can reuse them.
-     */
-    void keep(ShapeBuilder builder, List<CodecProblem> problems) {
-        if (builder.problems().isEmpty()) {
-            known.putAll(builder.fresh());
-        }
-        problems.addAll(builder.problems());
+    /** Returns the shapes that the codecs of this instance share. */
+    ShapeCache shapes() {
+        return shapes;
     }
 
     /**
@@ -154,7 +114,7 @@ public final class Codecs {
         List<CodecProblem> problems = new ArrayList<>();
         for (int i = 0; i < types.length; i++) {
             String path = where + ": parameter " + names[i];
-            parameters.add(new TypeCodec<>(types[i], path, shape(types[i], path, problems)));
+            parameters.add(new TypeCodec<>(types[i], path, shapes.shape(types[i], path, problems)));
         }
         if (!problems.isEmpty()) {
             throw CodecProblem.exception(problems);
@@ -193,21 +153,9 @@ public final class Codecs {
     public Codecs original() {
         Codecs made = original;
         if (made == null) {
-            made = new Codecs(foreign, null);
+            made = new Codecs(shapes.original());
             original = made;
         }
         return made;
-    }
-
-    /**
-     * Finds the fields of a class and its superclasses that hold replicated state. Those that cannot be encoded are
-     * listed in {@link ObjectState#problems}.
-     *
-     * @param isState returns false for fields to exclude, such as injected ones; it is not called for static and
-     *     transient fields
-     * @param where a prefix for error messages; may be empty, since the messages name each field's class
-     */
-    public ObjectState of(Class<?> type, Predicate<Field> isState, String where) {
-        return ObjectState.build(this, type, isState, where);
     }
 }

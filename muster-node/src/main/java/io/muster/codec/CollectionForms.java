@@ -132,7 +132,7 @@ final class CollectionForms {
      */
     private static @Nullable String outsideState(
             Packer out, Object value, @Nullable Object initial, Class<?> declared, Containers.Kind<?> kind) {
-        if (out.sortOrders() == SortOrders.Policy.IGNORE
+        if (out.sortOrders() == OrderPolicy.IGNORE
                 || !SortOrders.isSorted(value)
                 || !SortOrders.wouldLoseOrder(value, initial, declared, kind)) {
             return null;
@@ -143,7 +143,7 @@ final class CollectionForms {
                         ? TreeMap.class
                         : value instanceof SortedSet<?> ? TreeSet.class : value.getClass();
         Order order = Order.of(value);
-        if (out.sortOrders() == SortOrders.Policy.KEEP
+        if (out.sortOrders() == OrderPolicy.KEEP
                 && order != Order.OWN
                 && Containers.isSorted(type)
                 && declared.isAssignableFrom(type)) {

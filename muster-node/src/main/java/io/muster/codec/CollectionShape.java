@@ -29,7 +29,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         CollectionForms.begin(out, value, initial, declared, kind);
         int count = value.size();
         out.array(count);
-        if (out.canWait(count) && inner.isPlain()) {
+        if (Tracker.canWait(out, count) && inner.isPlain()) {
             Collection<Object> held = Arrays.asList(value.toArray());
             out.later(rest -> write(rest, held, count));
         } else if (count > 0) {
@@ -62,7 +62,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
                 throw Containers.nullInside();
             }
             elements.begin(out);
-            out.value(inner, element, null);
+            Tracker.write(out, inner, element, null);
         }
         return count;
     }
@@ -72,7 +72,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         Collection<Object> asked = CollectionForms.collection(in, declared, inner);
         return fill(
                 in,
-                Restorer.wantsContent(in)
+                NoteReader.wantsContent(in)
                         ? new ArrayList<>()
                         : asked == null ? kind.make().apply(null) : asked);
     }
@@ -111,7 +111,7 @@ record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> ki
         boolean hasClassKeys = target instanceof Set && Singletons.canOccurIn(inner);
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
-            Object element = in.value(inner, null);
+            Object element = NoteReader.next(in, inner, null);
             target.add(hasClassKeys ? Singletons.distinctKey(element, (Set<Object>) target) : element);
             if (read != null) {
                 read.add(element);

@@ -34,7 +34,7 @@ final class ConstructorRestore {
      * @param assigns whether the stored values replace those that the constructor has derived from them
      * @throws RuntimeException what the constructor throws, if there is no other way to the object
      */
-    Object make(Restorer restorer, @Nullable Object[] values, boolean[] stored, boolean assigns) {
+    Object make(NoteReader notes, @Nullable Object[] values, boolean[] stored, boolean assigns) {
         Object made;
         try {
             made = construct(values);
@@ -50,9 +50,7 @@ final class ConstructorRestore {
         for (int i = 0; assigns && i < fields.size(); i++) {
             Members.Member member = members.member(i);
             MemberAccess.Setter setter = member.setter();
-            if (setter != null
-                    && stored[i]
-                    && !keeps(restorer, i, member.getter().get(made), values[i])) {
+            if (setter != null && stored[i] && !keeps(notes, i, member.getter().get(made), values[i])) {
                 setter.set(made, values[i]);
             }
         }
@@ -92,14 +90,14 @@ final class ConstructorRestore {
         boolean fixed = value != null && (ContainerForms.isFixed(value) || Wrappers.isWrapper(value));
         if (shape instanceof CollectionShape of
                 && value instanceof Collection<?> elements
-                && (fixed || Restorer.isContainer(of.inner()))) {
+                && (fixed || Shape.isContainer(of.inner()))) {
             Collection<Object> copy = of.kind().make().apply(Containers.comparator(value));
             elements.forEach(element -> copy.add(modifiable(of.inner(), element)));
             return copy;
         }
         if (shape instanceof MapShape of
                 && value instanceof Map<?, ?> entries
-                && (fixed || Restorer.isContainer(of.inner()))) {
+                && (fixed || Shape.isContainer(of.inner()))) {
             Map<Object, Object> copy = of.kind().make().apply(Containers.comparator(value));
             entries.forEach((key, each) -> copy.put(key, modifiable(of.inner(), each)));
             return copy;
@@ -111,19 +109,19 @@ final class ConstructorRestore {
      * Returns whether the constructor's own collection or map can stand for the decoded one, and gives it that content.
      * It is preferred, because it may be sorted, and a transient field may refer to it.
      */
-    private boolean keeps(Restorer restorer, int member, @Nullable Object own, @Nullable Object decoded) {
+    private boolean keeps(NoteReader notes, int member, @Nullable Object own, @Nullable Object decoded) {
         if (own == decoded) {
             return true;
         }
         if (own == null
                 || decoded == null
-                || !Restorer.isContainer(members.member(member).shape())
+                || !Shape.isContainer(members.member(member).shape())
                 || !(decoded instanceof Collection || decoded instanceof Map)) {
             return false;
         }
-        Wrappers.Unwrapped made = restorer.unwrap(own);
-        Wrappers.Unwrapped read = restorer.unwrap(decoded);
-        if (restorer.isShared(read.target())) {
+        Wrappers.Unwrapped made = notes.unwrap(own);
+        Wrappers.Unwrapped read = notes.unwrap(decoded);
+        if (notes.isShared(read.target())) {
             return false;
         }
         String form = ContainerForms.of(made.target());
@@ -132,7 +130,7 @@ final class ConstructorRestore {
         if (!alike) {
             // The releases without notes have recorded neither wrappers nor immutability.
             boolean synchronizes = !made.names().isEmpty() && !made.readOnly();
-            return !restorer.hasNotes()
+            return !notes.hasNotes()
                     && (synchronizes || Modifier.isFinal(fields.get(member).getModifiers()))
                     && own.equals(decoded);
         }

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names and rebuilds the kinds of collections and maps that a {@link Note} can ask for. They are those of {@link
+ * Names and rebuilds the kinds of collections and maps that a note of a snapshot can ask for. They are those of {@link
  * CollectionForms}, and others for which earlier releases know no tag.
  */
 final class ContainerForms {
@@ -142,19 +142,19 @@ final class ContainerForms {
 
     /** Returns a collection of a note's form with the given content, or null if the form does not fit the elements. */
     @SuppressWarnings("JdkObsolete") // users may store a Stack
-    static @Nullable Object collection(Unpacker in, Note note, Collection<Object> content, Shape<Object> elements) {
-        Function<Collection<Object>, Object> fixed = FIXED_COLLECTIONS.get(note.form());
+    static @Nullable Object collection(
+            Unpacker in, String form, int capacity, Collection<Object> content, Shape<Object> elements) {
+        Function<Collection<Object>, Object> fixed = FIXED_COLLECTIONS.get(form);
         if (fixed != null) {
             return fixed.apply(content);
         }
-        int capacity = note.capacity();
         Collection<Object> made =
-                switch (note.form()) {
+                switch (form) {
                     case "Stack" -> new Stack<>();
                     case "HashSet" -> capacity > 0 ? new HashSet<>(capacity) : new HashSet<>();
                     case KEY_SET ->
                         capacity > 0 ? ConcurrentHashMap.newKeySet(capacity / 2) : ConcurrentHashMap.newKeySet();
-                    default -> CollectionForms.collection(in, note.form(), elements);
+                    default -> CollectionForms.collection(in, form, elements);
                 };
         if (made != null) {
             HashTables.fill(made, content, capacity);
@@ -164,20 +164,20 @@ final class ContainerForms {
 
     /** Returns a map of a note's form with the given content, or null if the form does not fit the keys. */
     @SuppressWarnings("JdkObsolete") // users may store a Hashtable
-    static @Nullable Object map(Unpacker in, Note note, Map<Object, Object> content, Shape<Object> keys) {
-        Function<Map<Object, Object>, Object> fixed = FIXED_MAPS.get(note.form());
+    static @Nullable Object map(
+            Unpacker in, String form, int capacity, Map<Object, Object> content, Shape<Object> keys) {
+        Function<Map<Object, Object>, Object> fixed = FIXED_MAPS.get(form);
         if (fixed != null) {
             return fixed.apply(content);
         }
-        int capacity = note.capacity();
         Map<Object, Object> made =
-                switch (note.form()) {
+                switch (form) {
                     case ACCESS_ORDERED -> new LinkedHashMap<>(16, 0.75f, true);
                     case "HashMap" -> capacity > 0 ? new HashMap<>(capacity) : new HashMap<>();
                     case "Hashtable" -> capacity > 0 ? new Hashtable<>(capacity) : new Hashtable<>();
                     case "ConcurrentHashMap" ->
                         capacity > 0 ? new ConcurrentHashMap<>(capacity / 2) : new ConcurrentHashMap<>();
-                    default -> CollectionForms.map(in, note.form(), keys);
+                    default -> CollectionForms.map(in, form, keys);
                 };
         if (made != null) {
             HashTables.fill(made, content, capacity);

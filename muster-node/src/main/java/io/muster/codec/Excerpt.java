@@ -1,7 +1,6 @@
 package io.muster.codec;
 
 import io.muster.json.JsonText;
-import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -9,14 +8,13 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the beginning of live values to a tree for JSON, with sensitive members masked. Unlike {@link JsonView}, it
  * visits only what it shows, so a value may be huge or cyclic. Used by one thread, for one result.
  */
-public final class Excerpt {
+public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException> {
     /** The maximum number of elements shown per collection when a replicated command is displayed as JSON. */
     public static final int COMMAND_ELEMENTS = 100;
 
@@ -62,7 +60,20 @@ public final class Excerpt {
 
     /** Returns a replicated command as JSON for display, with large values shortened and sensitive ones masked. */
     public static <T> String ofCommand(TypeCodec<T> codec, @Nullable T command) {
-        return json(new Excerpt(COMMAND_ELEMENTS).tree(codec.shape(), command));
+        return json(new Excerpt(COMMAND_ELEMENTS).value(codec.shape(), command));
+    }
+
+    /** Returns the arguments of a call for display, by parameter name, shortened and with sensitive ones masked. */
+    public static Map<String, @Nullable Object> ofArguments(ArgumentsCodec codec, @Nullable Object[] arguments) {
+        Excerpt excerpt = new Excerpt(COMMAND_ELEMENTS);
+        List<Shape<Object>> shapes = codec.shapes();
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < shapes.size(); i++) {
+            tree.put(
+                    codec.name(i),
+                    codec.isSensitive(i, Masks.NONE) ? Masks.HIDDEN : excerpt.value(shapes.get(i), arguments[i]));
+        }
+        return tree;
     }
 
     /**
@@ -76,18 +87,16 @@ public final class Excerpt {
             if (name.regionMatches(true, 0, prefix, 0, prefix.length())) {
                 shown.put(
                         shown.containsKey(name) ? owner + "." + field.id() : name,
-                        field.sensitive() ? Masks.HIDDEN : tree(field.codec().shape(), field.value(instance)));
+                        field.sensitive() ? Masks.HIDDEN : value(field.codec().shape(), field.value(instance)));
             }
         }
         return shown;
     }
 
-    /**
-     * Converts a value to a JSON tree for display, truncating it if it is large. {@code shape} is the codec of the
-     * value's type, or null if the value is already a JSON tree with its secrets masked.
-     */
+    /** Converts a value to a JSON tree for display, truncating it if it is large. */
+    @Override
     @Nullable
-    Object tree(@Nullable Shape<?> shape, @Nullable Object value) {
+    Object value(Shape<?> shape, @Nullable Object value) {
         budget -= VALUE_COST;
         if (value == null) {
             return null;
@@ -96,36 +105,16 @@ public final class Excerpt {
             return OMITTED;
         }
         depth++;
-        Object tree = present(shape, value);
+        Object tree = visit(shape, value);
         depth--;
         return tree;
     }
 
-    @SuppressWarnings("unchecked") // the value has the type of the shape
-    private @Nullable Object present(@Nullable Shape<?> shape, Object value) {
+    @Override
+    @Nullable
+    Object leaf(Shape<?> shape, Object value) {
         return switch (shape) {
-            case null -> untyped(value);
-            case RecordShape record -> members(Subclasses.shownMembers(record, value), value);
-            case ObjectShape object -> members(Subclasses.shownMembers(object, value), value);
-            case SumShape sum -> variant(sum, value);
-            case OptionalShape<?> optional ->
-                tree(
-                        optional.inner(),
-                        ((OptionalShape<Object>) optional).unwrap().apply(value));
-            case AtomicShape atomic -> present(atomic.inner(), atomic.content(value));
-            case ArrayShape array -> {
-                int length = Array.getLength(value);
-                yield elements(
-                        array.inner(),
-                        IntStream.range(0, length)
-                                .mapToObj(i -> Array.get(value, i))
-                                .iterator(),
-                        length);
-            }
-            case CollectionShape collection ->
-                elements(collection.inner(), ((Collection<?>) value).iterator(), ((Collection<?>) value).size());
-            case MapShape map -> entries(map.key(), map.inner(), (Map<?, ?>) value);
-            case JsonShape json -> tree(null, new JsonView(Masks.NONE).tree(json, value, false));
+            case JsonShape json -> value(JsonLikeShape.INSTANCE, new JsonView(Masks.NONE).tree(json, value, false));
             case JsonLikeShape any -> untyped(value);
             // The members of these two are unknown, and some may be sensitive.
             case GraphShape graph -> OPAQUE;
@@ -136,8 +125,8 @@ public final class Excerpt {
 
     private Object untyped(Object value) {
         return switch (value) {
-            case Map<?, ?> map -> entries(null, null, map);
-            case Collection<?> list -> elements(null, list.iterator(), list.size());
+            case Map<?, ?> map -> entries(JsonLikeShape.INSTANCE, JsonLikeShape.INSTANCE, map);
+            case Collection<?> list -> elements(JsonLikeShape.INSTANCE, list);
             case String text -> scalar(text);
             case Number number -> scalar(number);
             case Boolean flag -> flag;
@@ -153,7 +142,9 @@ public final class Excerpt {
         return text.length() <= textMax ? shown : text.substring(0, textMax) + more(text.length() - textMax);
     }
 
-    private Object members(Members members, Object value) {
+    @Override
+    Object object(Shape<?> shape, Object value) {
+        Members members = Subclasses.shownMembers(shape, value);
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (int i = 0; i < members.count(); i++) {
             Members.Member member = members.member(i);
@@ -162,21 +153,24 @@ public final class Excerpt {
                     member.name(),
                     member.sensitive()
                             ? Masks.HIDDEN
-                            : tree(member.shape(), member.getter().get(value)));
+                            : value(member.shape(), member.getter().get(value)));
         }
         return shown;
     }
 
-    private Object variant(SumShape sum, Object value) {
-        Class<?> type = value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    @Override
+    Object variant(Class<?> type, Shape<?> shape, Object value) {
         budget -= type.getSimpleName().length() + VALUE_COST;
-        return JsonView.variant(type, present(sum.variants().get(type), value));
+        return JsonView.tagged(type, visit(shape, value));
     }
 
-    private Object elements(@Nullable Shape<?> inner, Iterator<?> values, int size) {
+    @Override
+    Object elements(Shape<?> inner, Collection<?> all) {
+        Iterator<?> values = all.iterator();
+        int size = all.size();
         List<@Nullable Object> shown = new ArrayList<>();
         while (values.hasNext() && shown.size() < limit && budget > 0) {
-            shown.add(tree(inner, values.next()));
+            shown.add(value(inner, values.next()));
         }
         if (shown.size() < size) {
             shown.add(more(size - shown.size()));
@@ -184,16 +178,17 @@ public final class Excerpt {
         return shown;
     }
 
-    private Object entries(@Nullable Shape<?> key, @Nullable Shape<?> inner, Map<?, ?> map) {
+    @Override
+    Object entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) {
         List<List<@Nullable Object>> pairs = new ArrayList<>();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             if (pairs.size() == limit || budget <= 0) {
                 pairs.add(Arrays.asList(OMITTED, more(map.size() - pairs.size())));
                 break;
             }
-            pairs.add(Arrays.asList(tree(key, entry.getKey()), tree(inner, entry.getValue())));
+            pairs.add(Arrays.asList(value(key, entry.getKey()), value(inner, entry.getValue())));
         }
-        Object shown = JsonView.object(pairs);
+        Object shown = JsonView.byKey(pairs);
         // Keys that are cut or not shown may be equal.
         return shown instanceof Map<?, ?> object && object.size() < pairs.size() ? pairs : shown;
     }

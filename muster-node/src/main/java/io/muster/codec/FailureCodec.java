@@ -227,4 +227,9 @@ public final class FailureCodec {
             throws ReflectiveOperationException {
         return FailureCopy.construct(type, inherited, arguments);
     }
+
+    /** Returns the name under which an exception's class is stored, which a move of that class does not change. */
+    public static String storedName(Throwable thrown) {
+        return FailureText.className(thrown);
+    }
 }

@@ -62,13 +62,13 @@ final class FailureType {
         Set<String> names = new HashSet<>();
         List<Rebuilder> rebuilders = new ArrayList<>();
         try {
-            ShapeBuilder search = codecs.builder();
+            ShapeBuilder search = codecs.shapes().builder();
             for (OwnedField owned :
                     OwnedField.of(new Resolved(type, List.of()), place, f -> names.add(f.getName()), search)) {
-                ShapeBuilder builder = codecs.builder();
+                ShapeBuilder builder = codecs.shapes().builder();
                 Shape<Object> shape = owned.shape(builder, place);
                 boolean supported = builder.problems().isEmpty();
-                codecs.keep(builder, problems);
+                codecs.shapes().keep(builder, problems);
                 if (supported) {
                     String name = owned.field().getName();
                     members.add(new Members.Member(

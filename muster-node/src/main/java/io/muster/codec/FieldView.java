@@ -44,13 +44,9 @@ public final class FieldView {
     }
 
     /** Returns the view of a field's value, or of its content if it is an optional or an atomic variable. */
-    @SuppressWarnings("unchecked") // the value has the type of the shape
     static FieldView of(StateField field, Shape<?> shape, @Nullable Object value) {
         if (value != null && shape instanceof OptionalShape<?> optional) {
-            return of(
-                    field,
-                    optional.inner(),
-                    ((OptionalShape<Object>) optional).unwrap().apply(value));
+            return of(field, optional.inner(), optional.content(value));
         }
         if (value != null && shape instanceof AtomicShape atomic) {
             return value instanceof AtomicReference<?> reference
@@ -90,8 +86,7 @@ public final class FieldView {
             String whole = sensitive() ? Excerpt.json(Masks.HIDDEN) : json(shape, value, LIMIT_MAX);
             return offset == 0 ? List.of(new Entry("null", whole)) : List.of();
         }
-        Iterator<?> rest =
-                from(value instanceof Map<?, ?> map ? map.entrySet() : StateObject.elementsOf(value), offset);
+        Iterator<?> rest = from(value instanceof Map<?, ?> map ? map.entrySet() : ArrayShape.elementsOf(value), offset);
         List<Entry> entries = new ArrayList<>();
         long characters = 0;
         while (entries.size() < limit && characters < PAGE_CHARACTERS && rest.hasNext()) {
@@ -129,7 +124,7 @@ public final class FieldView {
     }
 
     private static String json(Shape<?> shape, @Nullable Object value, int elements) {
-        return Excerpt.json(new Excerpt(elements).tree(shape, value));
+        return Excerpt.json(new Excerpt(elements).value(shape, value));
     }
 
     /**
@@ -155,7 +150,7 @@ public final class FieldView {
             throw new IllegalArgumentException("the key of " + field.id() + " is a position: use a number from 0");
         }
         int position = Integer.parseInt(key);
-        Iterator<?> rest = from(StateObject.elementsOf(value), position);
+        Iterator<?> rest = from(ArrayShape.elementsOf(value), position);
         return rest.hasNext() ? Optional.of(entry(rest.next(), position, LIMIT_MAX)) : Optional.empty();
     }
 

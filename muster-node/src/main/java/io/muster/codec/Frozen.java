@@ -15,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  * therefore visits each element once, and none of a {@link io.muster.LargeMap}.
  */
 public final class Frozen implements StateWriter {
-    /**
-     * The minimum number of elements for which a snapshot copies a collection's references and encodes them later.
-     * Encoding a smaller collection immediately is as fast as copying it.
-     */
-    static final int ELEMENTS_MIN = 1 << 10;
+
     /**
      * The maximum number of bytes that are encoded into memory to capture the state for a background snapshot. If more
      * are needed, the state is written directly to disk instead.
@@ -44,7 +40,8 @@ public final class Frozen implements StateWriter {
      */
     public static @Nullable Frozen of(Consumer<Packer> state) {
         Frozen frozen = new Frozen();
-        Packer out = new Packer(frozen, frozen.new Packed());
+        Packed packed = frozen.new Packed();
+        Packer out = new Packer(packed, packed);
         try {
             state.accept(out);
             out.flush();
@@ -73,21 +70,6 @@ public final class Frozen implements StateWriter {
         return bytes;
     }
 
-    void at(String where) {
-        place = where;
-    }
-
-    void add(Consumer<Packer> content) {
-        String where = place;
-        parts.add(out -> {
-            try {
-                content.accept(out);
-            } catch (RuntimeException e) {
-                throw NotEncodableException.of(where, e);
-            }
-        });
-    }
-
     /**
      * Writes the captured state. It may be called once, from any thread.
      *
@@ -101,10 +83,26 @@ public final class Frozen implements StateWriter {
     }
 
     /**
-     * A stream that keeps in memory the bytes encoded while the state is being captured. It throws once they exceed
-     * {@code BYTES_MAX}.
+     * Keeps the bytes and the deferred parts of a capture in memory. It throws once the bytes exceed {@code BYTES_MAX}.
      */
-    private final class Packed extends OutputStream {
+    private final class Packed extends OutputStream implements Packer.Deferrals {
+        @Override
+        public void at(String where) {
+            place = where;
+        }
+
+        @Override
+        public void add(Consumer<Packer> content) {
+            String where = place;
+            parts.add(out -> {
+                try {
+                    content.accept(out);
+                } catch (RuntimeException e) {
+                    throw NotEncodableException.of(where, e);
+                }
+            });
+        }
+
         @Override
         public void write(int value) throws IOException {
             write(new byte[] {(byte) value}, 0, 1);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /** Warns, once per class, about a JPA entity that is used as a value. Thread-safe. */
 final class JpaEntities {
-    private static final Logger LOG = System.getLogger(JpaEntities.class.getPackageName());
+    private static final Logger LOG = System.getLogger("io.muster.codec");
     private static final Set<String> ANNOTATIONS = Set.of("jakarta.persistence.Entity", "javax.persistence.Entity");
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 

@@ -28,7 +28,7 @@ public final class JsonExport {
     }
 
     /** A collection that is written later, after so many bytes of the spool. */
-    private record Deferred(long position, Content content) {}
+    private record Deferred(long position, int depth, Content content) {}
 
     private final List<Deferred> deferred = new ArrayList<>();
     private long spooled;
@@ -49,7 +49,7 @@ public final class JsonExport {
         text.write('{');
         boolean first = true;
         for (Map.Entry<String, FieldView> field : object.fields().entrySet()) {
-            out.separate(first, 0);
+            out.separate(first);
             first = false;
             out.name(field.getKey());
             FieldView view = field.getValue();
@@ -57,7 +57,7 @@ public final class JsonExport {
                 if (view.sensitive()) {
                     out.tree(Masks.HIDDEN);
                 } else {
-                    out.value(view.shape(), view.value(), 0);
+                    out.value(view.shape(), view.value());
                 }
             } catch (NotEncodableException e) {
                 throw NotEncodableException.of(object.name() + "." + field.getKey(), e);
@@ -85,7 +85,7 @@ public final class JsonExport {
         for (Deferred part : deferred) {
             copy(spool, out, part.position - copied, buffer);
             copied = part.position;
-            part.content.write(new JsonWriter(text));
+            part.content.write(new JsonWriter(text, part.depth));
             text.flush();
         }
         copy(spool, out, spooled - copied, buffer);
@@ -106,40 +106,38 @@ public final class JsonExport {
         private final Writer text;
 
         Capture(Writer text) {
-            super(text);
+            super(text, 0);
             this.text = text;
         }
 
         @Override
-        void elements(Shape<?> inner, Collection<?> values, int depth) throws IOException {
-            if (canWait(values.size(), inner)) {
-                List<?> held = Arrays.asList(values.toArray());
-                defer(held.size(), depth, to -> to.elements(inner, held, depth));
-            } else {
-                super.elements(inner, values, depth);
+        Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
+            if (!canWait(values.size(), inner)) {
+                return super.elements(inner, values);
             }
+            List<?> held = Arrays.asList(values.toArray());
+            return defer(held.size(), to -> to.elements(inner, held));
         }
 
         @Override
         @SuppressWarnings("unchecked") // the map is only read
-        void entries(MapShape shape, Map<?, ?> map, boolean names, int depth) throws IOException {
-            if (canWait(map.size(), shape.key()) && canWait(map.size(), shape.inner())) {
-                Map<?, ?> held =
-                        map instanceof LargeMap<?, ?> large ? large.freeze() : Pairs.of((Map<Object, Object>) map);
-                defer(map.size(), depth, to -> to.entries(shape, held, names, depth));
-            } else {
-                super.entries(shape, map, names, depth);
+        Writer pairs(Shape<?> key, Shape<?> inner, Map<?, ?> map, boolean names) throws IOException {
+            if (!canWait(map.size(), key) || !canWait(map.size(), inner)) {
+                return super.pairs(key, inner, map, names);
             }
+            Map<?, ?> held = map instanceof LargeMap<?, ?> large ? large.freeze() : Pairs.of((Map<Object, Object>) map);
+            return defer(map.size(), to -> to.pairs(key, inner, held, names));
         }
 
         private static boolean canWait(int size, Shape<?> element) {
-            return size >= Frozen.ELEMENTS_MIN && element.isPlain();
+            return size >= Packer.DEFERRED_MIN && element.isPlain();
         }
 
-        private void defer(int size, int depth, Content content) throws IOException {
+        private Writer defer(int size, Content content) throws IOException {
             text.flush();
-            deferred.add(new Deferred(spooled, content));
-            lines += depth == 0 ? size : 0;
+            deferred.add(new Deferred(spooled, depth(), content));
+            lines += depth() == 0 ? size : 0;
+            return text;
         }
 
         @Override

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the application's Jackson (2 or 3), JSON-B and JSON-P by reflection, since Muster depends on none of them. An
- * instance belongs to one {@link Codecs} and its thread; the bindings that it returns are thread-safe.
+ * instance belongs to one deployment and its thread; the bindings that it returns are thread-safe.
  */
 final class JsonLibraries {
     private static final String JACKSON_2 = "com.fasterxml.jackson.databind";

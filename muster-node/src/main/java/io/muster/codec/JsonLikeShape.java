@@ -95,7 +95,7 @@ final class JsonLikeShape implements Shape<Object> {
                     .array());
             return;
         }
-        boolean hasForms = out.exact() || out.sortOrders() == SortOrders.Policy.KEEP;
+        boolean hasForms = out.exact() || out.sortOrders() == OrderPolicy.KEEP;
         if (value instanceof BigInteger) {
             out.raw(TAGS[BIG_INTEGER]);
         } else if (hasForms && (value instanceof Map || value instanceof List)) {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -52,28 +53,21 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
             String detail = open
                     ? e.toString().lines().findFirst().orElse("")
                     : e.getClass().getName();
-            throw new RejectedException(
+            // A JSON library judges by the classes alone, apart from the zones that it looks up.
+            throw new RejectedValueException(
                     detail.substring(0, Math.min(detail.length(), DETAIL_MAX)), open ? e : null, lacksZone(e));
         }
+    }
+
+    /** Returns the descriptions of the sensitive JSON members; see {@link Masks}. */
+    Set<String> sensitiveMembers() {
+        return members.sensitive();
     }
 
     private static boolean lacksZone(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .anyMatch(ZoneRulesException.class::isInstance);
-    }
-
-    /** Thrown when the JSON library rejects a tree. */
-    static final class RejectedException extends IllegalArgumentException {
-        private static final long serialVersionUID = 1L;
-
-        /** Whether the tree names a time zone that this JDK does not know. */
-        final boolean lacksZone;
-
-        RejectedException(String detail, @Nullable Throwable cause, boolean lacksZone) {
-            super(detail, cause);
-            this.lacksZone = lacksZone;
-        }
     }
 
     private NotEncodableException refusal(String what, Exception cause, String detail) {
@@ -94,7 +88,7 @@ record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements
         } else if (out.sorts()) {
             tree = canonical(tree, false);
         }
-        if (out.sorts() && out.sortOrders() == SortOrders.Policy.REFUSE) {
+        if (out.sorts() && out.sortOrders() == OrderPolicy.REFUSE) {
             // The caller must learn now that no node could decode the value.
             try {
                 value(tree);

@@ -1,7 +1,6 @@
 package io.muster.codec;
 
 import io.muster.json.JsonText;
-import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -10,14 +9,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts values to trees for {@link JsonText}, and collects the texts that it masks. Used by one thread, once. */
-final class JsonView {
+final class JsonView extends ValueWalk<@Nullable Object, RuntimeException> {
     /** The name of the JSON property that gives the concrete subclass of a sealed type. */
     static final String TYPE = "@type";
 
@@ -32,6 +29,8 @@ final class JsonView {
 
     private final Masks masks;
     private final Set<String> secrets = new HashSet<>();
+    /** Whether the current value is sensitive, or part of a sensitive one. */
+    private boolean inSecret;
 
     JsonView(Masks masks) {
         this.masks = masks;
@@ -64,41 +63,37 @@ final class JsonView {
      */
     @Nullable
     Object tree(Shape<?> shape, @Nullable Object value, boolean hidden) {
-        Object tree = value == null ? null : present(shape, value, hidden);
+        boolean outer = inSecret;
+        inSecret = hidden;
+        Object tree = value == null ? null : visit(shape, value);
+        inSecret = outer;
         return hidden ? Masks.HIDDEN : tree;
     }
 
-    @SuppressWarnings("unchecked") // the value was decoded by the shape
-    private @Nullable Object present(Shape<?> shape, Object value, boolean hidden) {
+    @Override
+    @Nullable
+    Object value(Shape<?> shape, @Nullable Object value) {
+        return tree(shape, value, inSecret);
+    }
+
+    @Override
+    @Nullable
+    Object array(ArrayShape shape, Object value) {
+        if (inSecret && value instanceof char[] characters) {
+            secrets.add(new String(characters));
+        }
+        return super.array(shape, value);
+    }
+
+    @Override
+    @Nullable
+    Object leaf(Shape<?> shape, Object value) {
         return switch (shape) {
-            case RecordShape record -> members(record.members(), value, hidden);
-            case ObjectShape object -> members(object.members(), value, hidden);
-            case SumShape sum -> variant(sum, value, hidden);
-            case OptionalShape<?> optional ->
-                tree(
-                        optional.inner(),
-                        ((OptionalShape<Object>) optional).unwrap().apply(value),
-                        hidden);
-            case AtomicShape atomic -> present(atomic.inner(), atomic.content(value), hidden);
-            case ArrayShape array -> {
-                if (hidden && value instanceof char[] characters) {
-                    secrets.add(new String(characters));
-                }
-                yield elements(
-                        array.inner(),
-                        IntStream.range(0, Array.getLength(value))
-                                .mapToObj(i -> Array.get(value, i))
-                                .toList(),
-                        hidden);
-            }
-            case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value, hidden);
-            case MapShape map -> entries(map, (Map<?, ?>) value, hidden);
-            case JsonShape json ->
-                masked(json.tree(value), new Masks(json.members().sensitive()), hidden);
-            case JsonLikeShape any -> masked(value, Masks.NONE, hidden);
+            case JsonShape json -> masked(json.tree(value), new Masks(json.sensitiveMembers()), inSecret);
+            case JsonLikeShape any -> masked(value, Masks.NONE, inSecret);
             case ValueCodecShape foreign ->
-                leaf(value, UntypedJson.text(foreign.codec().encode(value)), hidden);
-            default -> leaf(value, JsonScalars.show(value), hidden);
+                scalar(value, UntypedJson.text(foreign.codec().encode(value)), inSecret);
+            default -> scalar(value, JsonScalars.show(value), inSecret);
         };
     }
 
@@ -121,12 +116,12 @@ final class JsonView {
             list.forEach(element -> elements.add(masked(element, own, hidden)));
             shown = elements;
         } else if (tree != null) {
-            shown = leaf(tree, tree, hidden);
+            shown = scalar(tree, tree, hidden);
         }
         return hidden ? Masks.HIDDEN : shown;
     }
 
-    private Object leaf(Object value, Object shown, boolean hidden) {
+    private Object scalar(Object value, Object shown, boolean hidden) {
         if (hidden && !(value instanceof Boolean)) {
             secrets.add(shown.toString());
             secrets.add(value.toString());
@@ -134,12 +129,14 @@ final class JsonView {
         return shown;
     }
 
-    private Map<String, @Nullable Object> members(Members members, Object value, boolean hidden) {
+    @Override
+    Object object(Shape<?> shape, Object value) {
+        Members members = shape instanceof ObjectShape object ? object.members() : ((RecordShape) shape).members();
         Set<String> described = masks.hidden(members.owner(), members.storedNames());
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();
         for (int i = 0; i < members.count(); i++) {
             Members.Member member = members.member(i);
-            boolean hide = hidden
+            boolean hide = inSecret
                     || member.sensitive()
                     || described.contains(member.names().stored());
             tree.put(member.name(), tree(member.shape(), member.getter().get(value), hide));
@@ -147,18 +144,13 @@ final class JsonView {
         return tree;
     }
 
-    private Object variant(SumShape sum, Object value, boolean hidden) {
-        Class<?> type = variantOf(value);
-        Shape<?> shape = Objects.requireNonNull(sum.variants().get(type));
-        return variant(type, present(shape, value, hidden));
+    @Override
+    Object variant(Class<?> type, Shape<?> shape, Object value) {
+        return tagged(type, visit(shape, value));
     }
 
-    /** Returns the class by which a sealed type knows a value. */
-    static Class<?> variantOf(Object value) {
-        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
-    }
-
-    static Object variant(Class<?> type, @Nullable Object body) {
+    /** Adds the class of a sealed type's value to its tree. */
+    static Object tagged(Class<?> type, @Nullable Object body) {
         Map<Object, @Nullable Object> tree = new LinkedHashMap<>();
         tree.put(TYPE, type.getSimpleName());
         if (body instanceof Map<?, ?> members) {
@@ -169,21 +161,22 @@ final class JsonView {
         return tree;
     }
 
-    private List<@Nullable Object> elements(Shape<?> inner, Collection<?> values, boolean hidden) {
+    @Override
+    Object elements(Shape<?> inner, Collection<?> values) {
         List<@Nullable Object> tree = new ArrayList<>();
-        values.forEach(element -> tree.add(tree(inner, element, hidden)));
+        values.forEach(element -> tree.add(value(inner, element)));
         return tree;
     }
 
-    private Object entries(MapShape shape, Map<?, ?> map, boolean hidden) {
+    @Override
+    Object entries(Shape<?> keys, Shape<?> inner, Map<?, ?> map) {
         List<List<@Nullable Object>> pairs = new ArrayList<>();
-        map.forEach((key, value) ->
-                pairs.add(Arrays.asList(tree(shape.key(), key, hidden), tree(shape.inner(), value, hidden))));
-        return object(pairs);
+        map.forEach((key, value) -> pairs.add(Arrays.asList(value(keys, key), value(inner, value))));
+        return byKey(pairs);
     }
 
     /** Converts key-value pairs to a JSON object. Returns the list unchanged if a key is null, a map or a list. */
-    static Object object(List<List<@Nullable Object>> pairs) {
+    static Object byKey(List<List<@Nullable Object>> pairs) {
         Map<String, @Nullable Object> tree = new LinkedHashMap<>();
         for (List<@Nullable Object> pair : pairs) {
             Object key = pair.get(0);

@@ -14,68 +14,72 @@ import org.jspecify.annotations.Nullable;
  * Streams live values as JSON, uncut and with sensitive members masked. The elements of an outermost map or collection
  * have a line each. Used by one thread.
  */
-class JsonWriter {
+class JsonWriter extends ValueWalk<Writer, IOException> {
     private static final String REPEATED = "(repeated)";
 
     private final Writer out;
-
     /** The mutable objects that enclose the current value. */
     private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
-
     /** The objects written since the current line has met a cycle. Following every path could take for ever. */
     private @Nullable Set<Object> written;
 
-    JsonWriter(Writer out) {
+    private int depth;
+
+    /** Creates a writer that begins at a depth, which is 0 for the value of a field. */
+    JsonWriter(Writer out, int depth) {
         this.out = out;
+        this.depth = depth;
     }
 
-    /** Writes a value at a depth, which is 0 for the value of a field. */
-    @SuppressWarnings("unchecked") // the value has the type of the shape
-    void value(Shape<?> shape, @Nullable Object value, int depth) throws IOException {
+    final int depth() {
+        return depth;
+    }
+
+    @Override
+    Writer value(Shape<?> shape, @Nullable Object value) throws IOException {
         if (value == null) {
-            out.write("null");
-            return;
+            return out.append("null");
         }
         if (depth > 2 * Packer.DEPTH_MAX) {
             throw Packer.tooDeep();
         }
-        switch (shape) {
-            case RecordShape record -> object(null, record, value, depth);
-            case ObjectShape object -> object(null, object, value, depth);
-            case SumShape sum -> variant(sum, value, depth);
-            case OptionalShape<?> optional ->
-                value(
-                        optional.inner(),
-                        ((OptionalShape<Object>) optional).unwrap().apply(value),
-                        depth);
-            case AtomicShape atomic -> value(atomic.inner(), atomic.content(value), depth);
-            case ArrayShape array -> elements(array.inner(), StateObject.elementsOf(value), depth);
-            case CollectionShape collection -> elements(collection.inner(), (Collection<?>) value, depth);
-            case MapShape map -> entries(map, (Map<?, ?>) value, hasNames(map, (Map<?, ?>) value), depth);
-            case Scalar<?> scalar -> tree(JsonScalars.show(value));
-            default -> tree(Excerpt.uncut().tree(shape, value));
-        }
+        return visit(shape, value);
     }
 
-    final void tree(@Nullable Object tree) throws IOException {
-        out.write(JsonText.write(tree));
+    private void nested(Shape<?> shape, @Nullable Object value) throws IOException {
+        depth++;
+        value(shape, value);
+        depth--;
     }
 
-    private void variant(SumShape sum, Object value, int depth) throws IOException {
-        Class<?> type = JsonView.variantOf(value);
-        Shape<?> shape = sum.variants().get(type);
-        if (shape instanceof RecordShape || shape instanceof ObjectShape) {
-            object(type.getSimpleName(), shape, value, depth);
-        } else {
-            tree(Excerpt.uncut().tree(sum, value));
-        }
+    @Override
+    Writer leaf(Shape<?> shape, Object value) throws IOException {
+        return tree(
+                shape instanceof Scalar
+                        ? JsonScalars.show(value)
+                        : Excerpt.uncut().value(shape, value));
     }
 
-    private void object(@Nullable String type, Shape<?> shape, Object value, int depth) throws IOException {
+    final Writer tree(@Nullable Object tree) throws IOException {
+        return out.append(JsonText.write(tree));
+    }
+
+    @Override
+    Writer variant(Class<?> type, Shape<?> shape, Object value) throws IOException {
+        return shape instanceof RecordShape || shape instanceof ObjectShape
+                ? members(type.getSimpleName(), shape, value)
+                : tree(Excerpt.uncut().variant(type, shape, value));
+    }
+
+    @Override
+    Writer object(Shape<?> shape, Object value) throws IOException {
+        return members(null, shape, value);
+    }
+
+    private Writer members(@Nullable String type, Shape<?> shape, Object value) throws IOException {
         boolean mutable = shape instanceof ObjectShape;
         if (mutable && !enter(value)) {
-            tree(REPEATED);
-            return;
+            return tree(REPEATED);
         }
         Members members = Subclasses.shownMembers(shape, value);
         out.write('{');
@@ -90,13 +94,13 @@ class JsonWriter {
             if (member.sensitive()) {
                 tree(Masks.HIDDEN);
             } else {
-                value(member.shape(), member.getter().get(value), depth + 1);
+                nested(member.shape(), member.getter().get(value));
             }
         }
-        out.write('}');
         if (mutable) {
             enclosing.remove(value);
         }
+        return out.append('}');
     }
 
     private boolean enter(Object value) {
@@ -112,47 +116,53 @@ class JsonWriter {
         out.write(':');
     }
 
-    void elements(Shape<?> inner, Collection<?> values, int depth) throws IOException {
+    @Override
+    Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
         out.write('[');
         boolean first = true;
         for (Object element : values) {
-            separate(first, depth);
+            separate(first);
             first = false;
-            value(inner, element, depth + 1);
+            nested(inner, element);
         }
-        out.write(']');
+        return out.append(']');
+    }
+
+    @Override
+    final Writer entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) throws IOException {
+        return pairs(key, inner, map, hasNames(key, map));
     }
 
     /** Writes a map as an object if its keys can be {@code names}, and otherwise as an array of pairs. */
-    void entries(MapShape shape, Map<?, ?> map, boolean names, int depth) throws IOException {
+    Writer pairs(Shape<?> key, Shape<?> inner, Map<?, ?> map, boolean names) throws IOException {
         out.write(names ? '{' : '[');
         boolean first = true;
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-            separate(first, depth);
+            separate(first);
             first = false;
             if (names) {
                 name(JsonScalars.show(entry.getKey()).toString());
             } else {
                 out.write('[');
-                value(shape.key(), entry.getKey(), depth + 1);
+                nested(key, entry.getKey());
                 out.write(',');
             }
-            value(shape.inner(), entry.getValue(), depth + 1);
+            nested(inner, entry.getValue());
             out.write(names ? "" : "]");
         }
-        out.write(names ? '}' : ']');
+        return out.append(names ? '}' : ']');
     }
 
-    private static boolean hasNames(MapShape shape, Map<?, ?> map) {
+    private static boolean hasNames(Shape<?> key, Map<?, ?> map) {
         try {
-            return FieldView.isPlain(shape.key()) && !map.containsKey(null);
+            return FieldView.isPlain(key) && !map.containsKey(null);
         } catch (NullPointerException refusesNull) {
             return true;
         }
     }
 
     /** Begins an element, or a field at depth 0. */
-    final void separate(boolean first, int depth) throws IOException {
+    final void separate(boolean first) throws IOException {
         out.write(first ? "" : ",");
         if (depth == 0) {
             written = null;

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -85,7 +84,7 @@ public final class LiveState {
      * @throws NotEncodableException if a value cannot be encoded
      */
     public void write(Packer out) {
-        write(out, StateFindings.survey(List.of(this)));
+        write(out, StateFindings.survey(List.of(this), StateSurvey::of));
     }
 
     /**
@@ -103,7 +102,7 @@ public final class LiveState {
      * @throws NotEncodableException if a value cannot be encoded
      */
     public static Survey forSnapshot(List<LiveState> states) {
-        return StateFindings.survey(states);
+        return StateFindings.survey(states, StateSurvey::of);
     }
 
     /** Surveys the states that are saved to undo a write. Writing them refuses a subclass. */
@@ -287,8 +286,8 @@ public final class LiveState {
         List<List<Note>> notes = notes(in, ids);
         int[] places = places(ids);
         checkComplete(in, ids, places);
-        Restorer restorer = Objects.requireNonNullElseGet(in.restorer(), Restorer::new);
-        in.restorer(restorer);
+        Restorer restorer = in.attachment() instanceof Restorer earlier ? earlier : new Restorer();
+        in.attach(restorer);
         for (int i = 0; i < places.length; i++) {
             restorer.expect(notes.get(i), places[i] == NONE ? null : initial[places[i]]);
         }

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.Formerly;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Such bytes come from another version, a damaged file or an attacker. {@link #position()} is the offset at which
  * decoding stopped.
  */
+@Formerly("io.muster.codec.MalformedValueException")
 public final class MalformedValueException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -71,8 +73,7 @@ public final class MalformedValueException extends RuntimeException {
             return new MalformedValueException(
                     place + ": " + known.explained(), known.position, known.getCause(), known.local);
         }
-        // A JSON library judges by the classes alone, apart from the zones that it looks up.
-        boolean local = !(e instanceof JsonShape.RejectedException rejected) || rejected.lacksZone;
+        boolean local = !(e instanceof RejectedValueException rejected) || rejected.local;
         return new MalformedValueException(
                 place + ": at byte " + in.position() + ": rejected by its type: " + e, in.position(), e, local);
     }

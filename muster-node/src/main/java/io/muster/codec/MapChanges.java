@@ -65,7 +65,7 @@ final class MapChanges {
         return shape instanceof MapShape map
                         && map.key().isPlain()
                         && map.inner().isPlain()
-                        && value.size() >= Frozen.ELEMENTS_MIN
+                        && value.size() >= Packer.DEFERRED_MIN
                 ? new MapChanges(map, (Map<Object, Object>) value)
                 : null;
     }

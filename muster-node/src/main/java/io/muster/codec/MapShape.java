@@ -28,7 +28,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         CollectionForms.begin(out, value, initial, declared, kind);
         int count = value.size();
         out.map(count);
-        if (out.canWait(count) && key.isPlain() && inner.isPlain()) {
+        if (Tracker.canWait(out, count) && key.isPlain() && inner.isPlain()) {
             Map<Object, Object> held = freeze(value);
             out.later(rest -> write(rest, held, count));
         } else if (count > 0) {
@@ -75,8 +75,8 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
                 throw Containers.nullInside();
             }
             elements.begin(out);
-            out.value(key, entryKey, null);
-            out.value(inner, entryValue, null);
+            Tracker.write(out, key, entryKey, null);
+            Tracker.write(out, inner, entryValue, null);
         }
         return count / 2;
     }
@@ -86,7 +86,7 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         Map<Object, Object> asked = CollectionForms.map(in, declared, key);
         return fill(
                 in,
-                Restorer.wantsContent(in)
+                NoteReader.wantsContent(in)
                         ? new DecodedEntries()
                         : asked == null ? kind.make().apply(null) : asked);
     }
@@ -120,9 +120,10 @@ record MapShape(Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Sh
         boolean hasClassKeys = Singletons.canOccurIn(key);
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
-            Object entryKey = in.value(key, null);
+            Object entryKey = NoteReader.next(in, key, null);
             target.put(
-                    hasClassKeys ? Singletons.distinctKey(entryKey, target.keySet()) : entryKey, in.value(inner, null));
+                    hasClassKeys ? Singletons.distinctKey(entryKey, target.keySet()) : entryKey,
+                    NoteReader.next(in, inner, null));
             if (read != null) {
                 read.add(entryKey);
             }

@@ -146,7 +146,7 @@ final class Members {
     void write(Packer out, Object target, @Nullable Object initial) {
         long omitted = omitted(target);
         out.map(list.length - Long.bitCount(omitted));
-        Tracker tracker = out.tracker();
+        Tracker tracker = Tracker.of(out);
         for (int i = 0; i < list.length; i++) {
             if (has(omitted, i)) {
                 continue;
@@ -166,7 +166,7 @@ final class Members {
                 if (tracker != null && field != null && value != null) {
                     tracker.behindAccessor(field.get(target));
                 }
-                out.value(member.shape(), value, there);
+                Tracker.write(out, member.shape(), value, there);
             } catch (NotEncodableException e) {
                 throw e.within(owner + "." + member.name());
             }
@@ -299,7 +299,7 @@ final class Members {
                 next = index + 1;
                 Object present = initial == null ? null : member.getter().get(initial);
                 try {
-                    values[index] = Objects.requireNonNullElse(in.value(member.shape(), present), NULL);
+                    values[index] = Objects.requireNonNullElse(NoteReader.next(in, member.shape(), present), NULL);
                 } catch (MalformedValueException e) {
                     throw e.within(owner + "." + member.name());
                 }

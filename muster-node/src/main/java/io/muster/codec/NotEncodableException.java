@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.Formerly;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,9 +9,10 @@ import org.jspecify.annotations.Nullable;
  * <p>At deployment it names an unsupported type. At run time it names a value that breaks a rule that types cannot
  * express: a cycle, a lone surrogate or an undeclared subclass. {@link #path()} gives the location.
  *
- * <p>If the result of a command cannot be encoded, this exception is stored as the result. Its run-time messages are
- * therefore replicated data and must be the same in every version.
+ * <p>If the result of a command cannot be encoded, this exception is stored as the result. Its stored name and its
+ * run-time messages are therefore replicated data, and must be the same in every version.
  */
+@Formerly("io.muster.codec.NotEncodableException")
 public final class NotEncodableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     /**

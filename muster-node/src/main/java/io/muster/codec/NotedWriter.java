@@ -56,7 +56,7 @@ final class NotedWriter implements Tracker {
             measured = true;
             measuring = true;
             try {
-                write(new Packer(this), field);
+                write(Packer.discarding(this), field);
             } catch (NotEncodableException e) {
                 // Any other failure occurs again when the field is written, after those of the earlier fields.
                 if (!(e.getCause() instanceof Measured)) {
@@ -73,9 +73,9 @@ final class NotedWriter implements Tracker {
         start = out.position();
         occurrences = 0;
         next = 0;
-        out.track(this);
+        out.attach(this);
         field.accept(out);
-        out.track(null);
+        out.attach(null);
         if (needsPositions()) {
             throw unstable();
         }

@@ -110,7 +110,7 @@ final class ObjectShape implements Shape<Object> {
     public void write(Packer out, Object value) {
         checkClass(type, value);
         Sample model = out.exact() || needsSample(out, value) ? sample() : null;
-        Tracker tracker = out.tracker();
+        Tracker tracker = Tracker.of(out);
         if (model != null && tracker != null && !model.shared().isEmpty()) {
             tracker.sharedInitials(model.shared());
         }
@@ -123,7 +123,7 @@ final class ObjectShape implements Shape<Object> {
      * supplies.
      */
     private boolean needsSample(Packer out, Object value) {
-        for (int i = 0; i < members.count() && out.sortOrders() != SortOrders.Policy.IGNORE; i++) {
+        for (int i = 0; i < members.count() && out.sortOrders() != OrderPolicy.IGNORE; i++) {
             Members.Member member = members.member(i);
             Shape<?> shape = member.shape();
             if ((shape instanceof CollectionShape || shape instanceof MapShape)

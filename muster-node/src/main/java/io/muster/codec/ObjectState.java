@@ -27,30 +27,39 @@ public final class ObjectState {
     private final List<CodecProblem> problems;
     private final Subclasses subclasses;
 
-    private ObjectState(Class<?> type, List<StateField> fields, List<CodecProblem> problems, Codecs codecs) {
+    private ObjectState(Class<?> type, List<StateField> fields, List<CodecProblem> problems, ShapeCache shapes) {
         this.type = type;
-        this.subclasses = new Subclasses(codecs::detached, type.getClassLoader());
+        this.subclasses = new Subclasses(shapes::detached, type.getClassLoader());
         this.fields = List.copyOf(fields);
         this.problems = List.copyOf(problems);
     }
 
-    static ObjectState build(Codecs codecs, Class<?> type, Predicate<Field> isState, String where) {
+    /**
+     * Finds the fields of a class and its superclasses that hold replicated state. Those that cannot be encoded are
+     * listed in {@link #problems}.
+     *
+     * @param isState returns false for fields to exclude, such as injected ones; it is not called for static and
+     *     transient fields
+     * @param where a prefix for error messages; may be empty, since the messages name each field's class
+     */
+    public static ObjectState find(Codecs codecs, Class<?> type, Predicate<Field> isState, String where) {
+        ShapeCache shapes = codecs.shapes();
         List<StateField> fields = new ArrayList<>();
         List<CodecProblem> problems = new ArrayList<>();
         SignaturePath place = new SignaturePath(where, type.getSimpleName());
-        ShapeBuilder search = codecs.builder();
+        ShapeBuilder search = shapes.builder();
         List<OwnedField> found = OwnedField.of(new Resolved(type, List.of()), place, isState, search);
-        codecs.keep(search, problems);
+        shapes.keep(search, problems);
         Set<String> ids = new HashSet<>();
         for (OwnedField owned : found) {
             Field field = owned.field();
-            ShapeBuilder builder = codecs.builder();
+            ShapeBuilder builder = shapes.builder();
             boolean graph = field.isAnnotationPresent(ObjectGraph.class);
             Shape<Object> shape =
                     graph ? GraphShape.of(field, owned.place(place), builder) : owned.shape(builder, place);
             boolean supported = builder.problems().isEmpty();
             List<CodecProblem> ofField = new ArrayList<>();
-            codecs.keep(builder, ofField);
+            shapes.keep(builder, ofField);
             String orNot = "; or make " + owned.id() + " transient, if it is not state or you save it yourself";
             ofField.forEach(p -> problems.add(new CodecProblem(p.kind(), p.path(), p.reason(), p.advice() + orNot)));
             boolean constant = Modifier.isFinal(field.getModifiers()) && shape.immutable(new HashSet<>());
@@ -75,15 +84,15 @@ public final class ObjectState {
                         CodecProblem.Kind.NOT_ENCODABLE, path, "the field is closed to reflection", open));
             }
         }
-        ShapeBuilder check = codecs.builder();
+        ShapeBuilder check = shapes.builder();
         Map<String, List<StoredNames>> byOwner = new TreeMap<>();
         fields.forEach(field -> byOwner.computeIfAbsent(field.owner().stored(), owner -> new ArrayList<>())
                 .add(field.names()));
         byOwner.values().forEach(names -> StoredNames.check(names, RemovedMembers.droppedBy(type), check, place));
         StoredNames.check(fields.stream().map(StateField::owner).distinct().toList(), Set.of(), check, place);
-        codecs.keep(check, problems);
+        shapes.keep(check, problems);
         fields.sort(Comparator.comparing(StateField::storedId));
-        return new ObjectState(type, fields, problems, codecs);
+        return new ObjectState(type, fields, problems, shapes);
     }
 
     /** Returns the state fields that can be encoded, sorted by the ids under which they appear in snapshots. */

@@ -53,14 +53,21 @@ record OptionalShape<T>(Shape<Object> inner, Function<T, @Nullable Object> unwra
         return null;
     }
 
+    /** Returns the value in an optional of this shape, or null if it is empty. */
+    @SuppressWarnings("unchecked") // the optional has the type of the shape
+    @Nullable
+    Object content(Object optional) {
+        return unwrap.apply((T) optional);
+    }
+
     @Override
     public void write(Packer out, T value) {
-        out.value(inner, unwrap.apply(value), null);
+        Tracker.write(out, inner, unwrap.apply(value), null);
     }
 
     @Override
     public T read(Unpacker in) {
-        return in.nil() ? empty : wrap.apply(Objects.requireNonNull(in.value(inner, null)));
+        return in.nil() ? empty : wrap.apply(Objects.requireNonNull(NoteReader.next(in, inner, null)));
     }
 
     @Override

@@ -32,19 +32,19 @@ public final class Packer {
      */
     public static final int BYTES_MAX = 64 << 20;
 
+    /** The fewest elements for which a collection is deferred. Encoding a smaller one is as fast as copying it. */
+    public static final int DEFERRED_MIN = 1 << 10;
+
     /** The buffer size for reading or writing a stream. */
-    static final int STREAM_BUFFER = 64 << 10;
+    public static final int STREAM_BUFFER = 64 << 10;
 
     private static final VarHandle SHORT = view(short[].class);
     private static final VarHandle INT = view(int[].class);
     private static final VarHandle LONG = view(long[].class);
 
     private final @Nullable OutputStream sink;
-    /**
-     * The snapshot being captured, which collects large collections to encode later; null if everything is encoded
-     * immediately.
-     */
-    private final @Nullable Frozen frozen;
+    /** Receives what is encoded later; null if everything is encoded immediately. */
+    private final @Nullable Deferrals deferrals;
 
     private byte[] buffer;
     private int size;
@@ -53,14 +53,23 @@ public final class Packer {
 
     private boolean lent;
     private boolean exact;
-    private SortOrders.Policy sortOrders = SortOrders.Policy.IGNORE;
+    private OrderPolicy sortOrders = OrderPolicy.IGNORE;
 
     private boolean sorted;
     private boolean formerJson;
-    private @Nullable Tracker tracker;
+    private @Nullable Object attachment;
 
     /** The number of bytes that have left the buffer. */
     private long drained;
+
+    /** Collects the parts of a value that are encoded later, possibly on another thread. */
+    public interface Deferrals {
+        /** Learns the path of the field that is being written, for the message of a later failure. */
+        void at(String where);
+
+        /** Adds a part after the bytes that the packer has flushed. */
+        void add(Consumer<Packer> content);
+    }
 
     /** Creates an empty packer. */
     public Packer() {
@@ -71,7 +80,7 @@ public final class Packer {
     public Packer(int capacity) {
         buffer = new byte[Math.max(16, capacity)];
         sink = null;
-        frozen = null;
+        deferrals = null;
     }
 
     /**
@@ -85,13 +94,12 @@ public final class Packer {
     }
 
     /**
-     * Creates a packer that writes to a stream. If {@code frozen} is not null, large collections of immutable elements
-     * are handed to it, to be encoded later.
+     * Creates a packer that writes to a stream, and hands large collections to {@code deferrals} if that is not null.
      */
-    Packer(@Nullable Frozen frozen, OutputStream sink) {
+    Packer(@Nullable Deferrals deferrals, OutputStream sink) {
         buffer = new byte[STREAM_BUFFER];
         this.sink = sink;
-        this.frozen = frozen;
+        this.deferrals = deferrals;
     }
 
     /** Creates an empty packer that overwrites one of the {@link SpareBuffers}. */
@@ -99,16 +107,20 @@ public final class Packer {
         lent = true;
         this.buffer = buffer;
         sink = null;
-        frozen = null;
+        deferrals = null;
     }
 
-    /** Creates a packer for a trial run over a state field. */
-    Packer(Tracker tracker) {
+    private Packer(Object attachment) {
         buffer = new byte[1024];
         sink = OutputStream.nullOutputStream();
-        frozen = null;
+        deferrals = null;
         exact = true;
-        this.tracker = tracker;
+        this.attachment = attachment;
+    }
+
+    /** Returns a packer with an attachment that writes like that of a snapshot, and discards the bytes. */
+    static Packer discarding(Object attachment) {
+        return new Packer(attachment);
     }
 
     /** Returns the bytes that a writer packs, and allocates no other buffer. The writer must not keep the packer. */
@@ -155,10 +167,10 @@ public final class Packer {
         size = 0;
         depth = 0;
         exact = false;
-        sortOrders = SortOrders.Policy.IGNORE;
+        sortOrders = OrderPolicy.IGNORE;
         sorted = false;
         formerJson = false;
-        tracker = null;
+        attachment = null;
         return this;
     }
 
@@ -170,14 +182,15 @@ public final class Packer {
         exact = true;
     }
 
-    /** Sets or removes the tracker of the state field that is being written. */
-    void track(@Nullable Tracker next) {
-        tracker = next;
+    /** Sets or removes an object of a higher layer that accompanies the value. This class does not use it. */
+    void attach(@Nullable Object object) {
+        attachment = object;
     }
 
+    /** Returns the object that {@link #attach} has set. */
     @Nullable
-    Tracker tracker() {
-        return tracker;
+    Object attachment() {
+        return attachment;
     }
 
     /** Returns the number of bytes written so far, without the deferred ones. */
@@ -185,23 +198,11 @@ public final class Packer {
         return drained + size;
     }
 
-    /** Writes a field or an element like {@link Shape#put(Packer, Object, Object)}, through the tracker if any. */
-    void value(Shape<Object> shape, @Nullable Object value, @Nullable Object initial) {
-        if (tracker == null || value == null) {
-            if (tracker != null && shape instanceof OptionalShape) {
-                tracker.nullOptional();
-            }
-            shape.put(this, value, initial);
-        } else {
-            tracker.put(this, shape, value, initial);
-        }
-    }
-
-    void sortOrders(SortOrders.Policy policy) {
+    void sortOrders(OrderPolicy policy) {
         sortOrders = policy;
     }
 
-    SortOrders.Policy sortOrders() {
+    OrderPolicy sortOrders() {
         return sortOrders;
     }
 
@@ -258,7 +259,7 @@ public final class Packer {
      * #later}. This is the case for a large collection while a state is being captured for a snapshot.
      */
     boolean canWait(int elements) {
-        return frozen != null && elements >= Frozen.ELEMENTS_MIN && (tracker == null || !tracker.needsPositions());
+        return deferrals != null && elements >= DEFERRED_MIN;
     }
 
     /**
@@ -266,19 +267,19 @@ public final class Packer {
      * message names this path.
      */
     void at(String where) {
-        if (frozen != null) {
-            frozen.at(where);
+        if (deferrals != null) {
+            deferrals.at(where);
         }
     }
 
     /**
-     * Defers part of a snapshot: {@code content} encodes it at the current position when {@link Frozen#write} writes
-     * the snapshot out. Call this only if {@link #canWait} returned true.
+     * Defers part of a snapshot: {@code content} encodes it at the current position when the snapshot is
+     * written out. Call this only if {@link #canWait} returned true.
      */
     void later(Consumer<Packer> content) {
         flush();
         int here = depth;
-        Objects.requireNonNull(frozen).add(out -> {
+        Objects.requireNonNull(deferrals).add(out -> {
             int outside = out.depth;
             out.depth = here;
             content.accept(out);

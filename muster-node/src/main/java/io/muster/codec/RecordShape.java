@@ -102,14 +102,14 @@ final class RecordShape implements Shape<Object> {
     @Override
     public Object read(Unpacker in) {
         long position = in.position();
-        Restorer restorer = in.restorer();
-        boolean[] stored = restorer == null ? null : new boolean[members.count()];
+        NoteReader notes = NoteReader.of(in);
+        boolean[] stored = notes == null ? null : new boolean[members.count()];
         @Nullable Object[] values = members.read(in, null, stored);
         try {
             // A constructor may copy an argument, but the field may since have been given another object.
-            return restorer == null || stored == null
+            return notes == null || stored == null
                     ? factory.make(values)
-                    : restore.make(restorer, values, stored, mutable || restorer.hasNotes());
+                    : restore.make(notes, values, stored, mutable || notes.hasNotes());
         } catch (RuntimeException e) {
             // The exception may quote a sensitive value.
             boolean open = SensitiveMembers.of(this).isEmpty();

@@ -33,7 +33,7 @@ final class RecordTrials {
         }
         Unpacker in = new Unpacker(out.toByteArray());
         in.beExact();
-        in.restorer(new Restorer());
+        in.attach(new Restorer());
         String record = "a " + type.getSimpleName();
         try {
             if (shape.digest(shape.read(in), 0) != digest) {

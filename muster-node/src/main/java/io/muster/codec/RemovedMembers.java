@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * refused if they may have been renamed, and otherwise discarded with one warning each. Thread-safe.
  */
 final class RemovedMembers {
-    private static final Logger LOG = System.getLogger(RemovedMembers.class.getPackageName());
+    private static final Logger LOG = System.getLogger("io.muster.codec");
     private static final int NAMES_MAX = 64;
     private static final int NAME_LENGTH_MAX = 200;
 

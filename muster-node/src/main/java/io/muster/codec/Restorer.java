@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the {@link Note}s of a snapshot while its values are decoded. It belongs to one {@link Unpacker}. */
 @SuppressWarnings("ReferenceEquality") // identity is what a restore must keep
-final class Restorer {
+final class Restorer implements NoteReader {
     private final Wrappers wrappers = new Wrappers();
 
     /** The shared objects that have been decoded, by id. */
@@ -35,10 +35,6 @@ final class Restorer {
 
     private record Decoded(Object object, Shape<?> shape) {}
 
-    static boolean isContainer(Shape<?> shape) {
-        return shape instanceof CollectionShape || shape instanceof MapShape || shape instanceof JsonLikeShape;
-    }
-
     /** Makes the first reference to a state field's object restore it in place, even if that is in another field. */
     void expect(List<Note> ofField, @Nullable Object initial) {
         Note first = ofField.isEmpty() ? Note.NONE : ofField.getFirst();
@@ -55,33 +51,30 @@ final class Restorer {
         next = 0;
     }
 
-    /** Returns whether the current field has notes. It was then written by a release that notes all that it can. */
-    boolean hasNotes() {
+    @Override
+    public boolean hasNotes() {
         return !notes.isEmpty();
     }
 
-    /** Returns whether a decoded collection or map has other references. */
-    boolean isShared(Object container) {
+    @Override
+    public boolean isShared(Object container) {
         return sharedContainers.contains(container);
     }
 
-    Wrappers.Unwrapped unwrap(Object value) {
+    @Override
+    public Wrappers.Unwrapped unwrap(Object value) {
         return wrappers.unwrap(value);
     }
 
-    /** Returns true, once, if the next container is to be decoded as a plain sequence, whatever its tag says. */
-    static boolean wantsContent(Unpacker in) {
-        Restorer restorer = in.restorer();
-        if (restorer == null || !restorer.wantsContent) {
-            return false;
-        }
-        restorer.wantsContent = false;
-        return true;
+    @Override
+    public boolean takeContentRequest() {
+        boolean wanted = wantsContent;
+        wantsContent = false;
+        return wanted;
     }
 
-    /** Decodes the next value like {@link Shape#refill}. */
-    @Nullable
-    Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial) {
+    @Override
+    public @Nullable Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial) {
         long position = in.position() - start;
         // The notes of skipped values are passed over.
         while (next < notes.size() && notes.get(next).position() < position) {
@@ -92,7 +85,7 @@ final class Restorer {
         }
         Note note = notes.get(next++);
         Wrappers.Unwrapped model = initial == null ? null : wrappers.unwrap(initial);
-        if (isContainer(shape) && model != null && constructorHasChanged(note, model)) {
+        if (Shape.isContainer(shape) && model != null && constructorHasChanged(note, model)) {
             note = Note.NONE.at(position, note.id()).with(note.flags() & Note.INITIAL);
         }
         Decoded known = decoded.get(note.id());
@@ -139,7 +132,7 @@ final class Restorer {
         if (model != null && note.form().equals(ContainerForms.VIEW)) {
             in.skip();
             value = model.target();
-        } else if (isContainer(shape)) {
+        } else if (Shape.isContainer(shape)) {
             value = container(in, shape, note, model, home);
         } else {
             value = shape.take(in);
@@ -152,7 +145,7 @@ final class Restorer {
         }
         if (value != null && note.id() != 0) {
             decoded.putIfAbsent(note.id(), new Decoded(value, shape));
-            if (isContainer(shape)) {
+            if (Shape.isContainer(shape)) {
                 sharedContainers.add(value);
             }
         }
@@ -192,8 +185,9 @@ final class Restorer {
         Object made = note.form().isEmpty() || note.form().equals(ContainerForms.VIEW)
                 ? null
                 : content instanceof Map<?, ?> map
-                        ? ContainerForms.map(in, note, (Map<Object, Object>) map, keys(shape))
-                        : ContainerForms.collection(in, note, (Collection<Object>) content, keys(shape));
+                        ? ContainerForms.map(in, note.form(), note.capacity(), (Map<Object, Object>) map, keys(shape))
+                        : ContainerForms.collection(
+                                in, note.form(), note.capacity(), (Collection<Object>) content, keys(shape));
         if (made != null && declared(shape).isInstance(made)) {
             return made;
         }

@@ -28,7 +28,7 @@ final class SensitiveMembers {
                 }
             }
             if (part instanceof JsonShape json) {
-                found.addAll(json.members().sensitive());
+                found.addAll(json.sensitiveMembers());
             }
         }
         return Set.copyOf(found);

@@ -4,7 +4,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes, decodes and digests the values of one Java type. Shapes form the tree that {@link Codecs} builds.
+ * Encodes, decodes and digests the values of one Java type. Shapes form the tree that {@link ShapeBuilder} builds.
  *
  * <pre>
  *  Java                                     MessagePack
@@ -115,5 +115,10 @@ interface Shape<T> {
 
     default long fold(@Nullable T value, int depth) {
         return value == null ? Digests.NIL : digest(value, depth);
+    }
+
+    /** Returns whether a shape is that of a collection, a map, or a JSON value that may be either. */
+    static boolean isContainer(Shape<?> shape) {
+        return shape instanceof CollectionShape || shape instanceof MapShape || shape instanceof JsonLikeShape;
     }
 }

@@ -54,17 +54,20 @@ final class ShapeBuilder {
     private final List<CodecProblem> problems = new ArrayList<>();
 
     /**
-     * Builds the codecs of types that are stored as JSON. Null if this builder serves {@link Codecs#original}, which
-     * does not support such types.
+     * Builds the codecs of types that are stored as JSON. Null if this builder serves {@link ShapeCache#original},
+     * which does not support such types.
      */
     private final @Nullable JsonTypes json;
 
-    ShapeBuilder(Map<Resolved, Shape<?>> known, Map<Class<?>, Shape<Object>> foreign, @Nullable JsonTypes json) {
+    ShapeBuilder(
+            Map<Resolved, Shape<?>> known,
+            Map<Class<?>, Shape<Object>> foreign,
+            @Nullable JsonTypes json,
+            Subclasses subclasses) {
         this.json = json;
         this.known = known;
         this.foreign = foreign;
-        boolean allTypes = json != null;
-        this.subclasses = new Subclasses(() -> Codecs.detached(foreign, allTypes), null);
+        this.subclasses = subclasses;
     }
 
     /** Returns the subclasses by which the shapes of this builder show their values. */

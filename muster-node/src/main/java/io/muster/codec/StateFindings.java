@@ -1,7 +1,9 @@
 package io.muster.codec;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +23,8 @@ public final class StateFindings implements AutoCloseable {
     private final TreeSet<String> failures = new TreeSet<>();
 
     // A capture that outgrows the memory is repeated to the disk, and then needs the same survey.
-    private List<LiveState> surveyed = List.of();
-    private @Nullable StateSurvey survey;
+    private @Nullable Object surveyed;
+    private @Nullable Object survey;
     private boolean brief;
     private @Nullable String largeField;
 
@@ -41,7 +43,7 @@ public final class StateFindings implements AutoCloseable {
         return open(new StateFindings(false, olderMember));
     }
 
-    /** Starts to collect, and makes {@link LiveState#inspect} examine its state. */
+    /** Starts to collect, and makes {@code LiveState.inspect} examine its state. */
     public static StateFindings ofInspection() {
         return open(new StateFindings(true, null));
     }
@@ -52,16 +54,17 @@ public final class StateFindings implements AutoCloseable {
     }
 
     /** Returns the survey of some states. The current snapshot, if any, surveys them only once. */
-    static StateSurvey survey(List<LiveState> states) {
+    @SuppressWarnings("unchecked") // equal states have the same kind of survey
+    static <S, R> R survey(S states, Function<S, R> surveyor) {
         StateFindings current = CURRENT.get();
         if (current == null || current.inspects) {
-            return StateSurvey.of(states);
+            return surveyor.apply(states);
         }
-        if (current.survey == null || !current.surveyed.equals(states)) {
-            current.survey = StateSurvey.of(states);
+        if (current.survey == null || !states.equals(current.surveyed)) {
+            current.survey = surveyor.apply(states);
             current.surveyed = states;
         }
-        return current.survey;
+        return (R) Objects.requireNonNull(current.survey);
     }
 
     /** Makes the capture fail as soon as it proves to be large, instead of surveying the whole state. */

@@ -1,11 +1,7 @@
 package io.muster.codec;
 
-import java.lang.reflect.Array;
-import java.util.AbstractList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A bean or a state machine, as an administrator sees it. The caller must prevent changes to the instance while it
@@ -26,22 +22,5 @@ public record StateObject(String name, ObjectState state, Object instance) {
                     FieldView.of(field, field.codec().shape(), field.value(instance)));
         }
         return views;
-    }
-
-    /** Returns a collection itself, or a view of an array of any type. */
-    static Collection<?> elementsOf(Object value) {
-        return value instanceof Collection<?> collection
-                ? collection
-                : new AbstractList<@Nullable Object>() {
-                    @Override
-                    public @Nullable Object get(int index) {
-                        return Array.get(value, index);
-                    }
-
-                    @Override
-                    public int size() {
-                        return Array.getLength(value);
-                    }
-                };
     }
 }

@@ -170,7 +170,7 @@ final class StateSurvey implements LiveState.Survey {
             if (purpose != Purpose.INSPECTION && field.codec().shape().isPlain()) {
                 return;
             }
-            Packer out = new Packer(this);
+            Packer out = Packer.discarding(this);
             try {
                 state.write(out, index);
             } catch (NotEncodableException e) {
@@ -214,7 +214,7 @@ final class StateSurvey implements LiveState.Survey {
             if (purpose == Purpose.SNAPSHOT && ++surveyed == BRIEF_MAX && StateFindings.addLarge(field.id())) {
                 throw new Enough();
             }
-            boolean container = Restorer.isContainer(shape);
+            boolean container = Shape.isContainer(shape);
             Wrappers.Unwrapped unwrapped = container ? wrappers.unwrap(held) : new Wrappers.Unwrapped(value, List.of());
             Object target = unwrapped.target();
             if (depth == 0 && container && isConstant(shape, value, unwrapped)) {

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,27 +14,27 @@ import org.jspecify.annotations.Nullable;
  * signature names them. Thread-safe.
  */
 final class Subclasses {
-    private final Supplier<Codecs> source;
-    private @Nullable Codecs codecs;
+    private final Supplier<ShapeCache> source;
+    private @Nullable ShapeCache cache;
     private final @Nullable ClassLoader loader;
     private final Map<Class<?>, Shape<Object>> known = new HashMap<>();
     private final Map<Class<?>, Optional<Shape<?>>> shown = new HashMap<>();
     private volatile boolean restored;
 
     /**
-     * Creates an instance that finds classes through {@code loader}. {@code source} supplies codecs that nothing else
+     * Creates an instance that finds classes through {@code loader}. {@code source} supplies a cache that nothing else
      * uses.
      */
-    Subclasses(Supplier<Codecs> source, @Nullable ClassLoader loader) {
+    Subclasses(Supplier<ShapeCache> source, @Nullable ClassLoader loader) {
         this.source = source;
         this.loader = loader;
     }
 
-    private Codecs codecs() {
-        if (codecs == null) {
-            codecs = source.get();
+    private ShapeCache cache() {
+        if (cache == null) {
+            cache = source.get();
         }
-        return codecs;
+        return cache;
     }
 
     /** Returns the class that a shape declares if that is an application's class and may be extended, or else null. */
@@ -75,11 +76,12 @@ final class Subclasses {
                     "an instance of " + type.getName() + ", a subclass without a permanent name",
                     "Store an instance of a top-level or static nested class");
         }
-        List<CodecProblem> problems = codecs().problems(type, "subclass " + type.getSimpleName());
+        List<CodecProblem> problems = new ArrayList<>();
+        shape = cache().shape(type, "subclass " + type.getSimpleName(), problems);
         if (!problems.isEmpty()) {
             throw CodecProblem.exception(problems);
         }
-        shape = codecs().<Object>of(type, "").shape();
+
         if (storing) {
             BlankInstances.requireModule(shape);
         }
@@ -131,11 +133,11 @@ final class Subclasses {
 
     /** Returns the shape of a subclass, or null if it cannot be stored. */
     synchronized @Nullable Shape<?> storable(Class<?> type) {
-        return shown.computeIfAbsent(
-                        type,
-                        key -> codecs().problems(key, "").isEmpty()
-                                ? Optional.of(codecs().of(key, "").shape())
-                                : Optional.empty())
+        return shown.computeIfAbsent(type, key -> {
+                    List<CodecProblem> problems = new ArrayList<>();
+                    Shape<?> shape = cache().shape(key, "", problems);
+                    return problems.isEmpty() ? Optional.of(shape) : Optional.empty();
+                })
                 .orElse(null);
     }
 

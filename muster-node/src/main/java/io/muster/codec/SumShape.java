@@ -128,4 +128,9 @@ final class SumShape implements Shape<Object> {
     Class<?> type() {
         return type;
     }
+
+    /** Returns the class by which a sealed type knows a value. */
+    static Class<?> classOf(Object value) {
+        return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+    }
 }

@@ -1,9 +1,7 @@
 package io.muster.codec;
 
-import io.muster.json.JsonText;
 import java.lang.reflect.Type;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type
  */
 public final class TypeCodec<T> {
-
-    private static final int JSON_MAX = 4 << 20;
 
     private final Type type;
     private final String where;
@@ -49,7 +45,7 @@ public final class TypeCodec<T> {
      *     order
      */
     public byte[] encode(@Nullable T value) {
-        return encode(value, SortOrders.Policy.REFUSE, SpareBuffers.take());
+        return encode(value, OrderPolicy.REFUSE, SpareBuffers.take());
     }
 
     /**
@@ -59,7 +55,7 @@ public final class TypeCodec<T> {
      */
     public int size(@Nullable T value) {
         Packer out = SpareBuffers.take();
-        out.sortOrders(SortOrders.Policy.REFUSE);
+        out.sortOrders(OrderPolicy.REFUSE);
         out.beSorted();
         write(out, value);
         int size = out.size();
@@ -74,14 +70,14 @@ public final class TypeCodec<T> {
      * @throws NotEncodableException if the value cannot be encoded
      */
     public byte[] encodeInAnyOrder(@Nullable T value) {
-        return encode(value, SortOrders.Policy.IGNORE, SpareBuffers.take());
+        return encode(value, OrderPolicy.IGNORE, SpareBuffers.take());
     }
 
     /** Encodes a value like {@link #encodeInAnyOrder}, after a first byte from 0 to 127. */
     public byte[] encodeTagged(byte tag, @Nullable T value) {
         Packer out = SpareBuffers.take();
         out.integer(tag);
-        return encode(value, SortOrders.Policy.IGNORE, out);
+        return encode(value, OrderPolicy.IGNORE, out);
     }
 
     /**
@@ -93,10 +89,10 @@ public final class TypeCodec<T> {
     public byte[] withFormerJson(byte[] encoded) {
         Packer out = SpareBuffers.take();
         out.useFormerJson();
-        return encode(decode(encoded), SortOrders.Policy.IGNORE, out);
+        return encode(decode(encoded), OrderPolicy.IGNORE, out);
     }
 
-    private byte[] encode(@Nullable T value, SortOrders.Policy policy, Packer out) {
+    private byte[] encode(@Nullable T value, OrderPolicy policy, Packer out) {
         out.sortOrders(policy);
         out.beSorted();
         write(out, value);
@@ -159,7 +155,7 @@ public final class TypeCodec<T> {
     void write(Packer out, @Nullable T value, @Nullable Object initial) {
         out.at(where);
         try {
-            out.value((Shape<Object>) shape, value, initial);
+            Tracker.write(out, (Shape<Object>) shape, value, initial);
         } catch (RuntimeException e) {
             throw NotEncodableException.of(where, e);
         }
@@ -186,7 +182,7 @@ public final class TypeCodec<T> {
     @Nullable
     T refill(Unpacker in, @Nullable Object initial) {
         try {
-            return (T) in.value((Shape<Object>) shape, initial);
+            return (T) NoteReader.next(in, (Shape<Object>) shape, initial);
         } catch (MalformedValueException e) {
             // The message begins with the path of the field.
             throw MalformedValueException.of(where, in, e.within("this field"));
@@ -230,7 +226,7 @@ public final class TypeCodec<T> {
     /** Encodes a value as {@link #copy} does, with the order of its sorted collections. */
     public byte[] encodeCopy(@Nullable T value) {
         Packer out = new Packer();
-        out.sortOrders(SortOrders.Policy.KEEP);
+        out.sortOrders(OrderPolicy.KEEP);
         write(out, value);
         return out.toByteArray();
     }
@@ -252,37 +248,7 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Returns an encoded value as compact JSON, with {@code "***"} in place of each sensitive field's value.
-     *
-     * @param sensitive the fields to mask in addition to the annotated ones, as returned by {@link #sensitiveFields}
-     *     for any version of the type
-     * @throws MalformedValueException if the bytes are not a value of this type
-     */
-    public String toJson(byte[] encoded, Set<String> sensitive) {
-        return JsonText.write(new JsonView(new Masks(sensitive)).tree(shape, decode(encoded), false));
-    }
-
-    /**
-     * Encodes a value that is given as JSON, in the form of {@link #toJson}.
-     *
-     * @param json one document of at most 4,194,304 characters
-     * @throws IllegalArgumentException if it is not a value of this type; the message has the path and the remedy
-     */
-    @SuppressWarnings("unchecked") // built by the shape of T
-    public byte[] fromJson(String json) {
-        if (json.length() > JSON_MAX) {
-            throw new IllegalArgumentException("the JSON text has " + json.length() + " characters, and the limit is "
-                    + JSON_MAX + ". Pass a reference to the data");
-        }
-        try {
-            return encode((T) JsonInput.value(shape, JsonText.parse(json, LinkedHashMap::new), "$"));
-        } catch (NotEncodableException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
-        }
-    }
-
-    /**
-     * Returns an opaque identifier for each member of this type that is marked as sensitive. {@link #toJson} takes them
+     * Returns an opaque identifier for each member of this type that is marked as sensitive. A view takes them
      * to mask those members. Each is under 400 bytes and stable across versions, so it can be stored.
      */
     public Set<String> sensitiveFields() {
@@ -292,16 +258,6 @@ public final class TypeCodec<T> {
             sensitiveFields = known;
         }
         return known;
-    }
-
-    /**
-     * Returns the sensitive strings of at least four characters in an encoded value, longest first, for redacting
-     * messages. The list is empty if the bytes cannot be decoded.
-     */
-    public List<String> secrets(byte[] encoded) {
-        return sensitiveFields().isEmpty()
-                ? List.of()
-                : JsonView.secretsOf(view -> view.tree(shape, decode(encoded), false));
     }
 
     @Override

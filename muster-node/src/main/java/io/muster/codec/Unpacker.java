@@ -41,7 +41,7 @@ public final class Unpacker {
     private boolean exact;
     private boolean watchesOrder;
     private boolean reordered;
-    private @Nullable Restorer restorer;
+    private @Nullable Object attachment;
 
     /** Creates an unpacker that reads a whole array without copying it. */
     public Unpacker(byte[] bytes) {
@@ -117,23 +117,15 @@ public final class Unpacker {
         return exact;
     }
 
-    /** Returns the restorer of the state that is being read, or null if this unpacker has read no state. */
-    @Nullable
-    Restorer restorer() {
-        return restorer;
+    /** Sets an object of a higher layer that accompanies the value. This class does not use it. */
+    void attach(Object object) {
+        attachment = object;
     }
 
-    void restorer(Restorer ofState) {
-        restorer = ofState;
-    }
-
-    /** Reads a field or an element like {@link Shape#refill}, through the restorer if any. */
+    /** Returns the object that {@link #attach} has set. */
     @Nullable
-    Object value(Shape<Object> shape, @Nullable Object initial) {
-        if (restorer != null && restorer.hasNotes()) {
-            return restorer.read(this, shape, initial);
-        }
-        return initial == null ? shape.take(this) : shape.refill(this, initial);
+    Object attachment() {
+        return attachment;
     }
 
     /** Returns whether no byte is left. */

@@ -159,7 +159,7 @@ public final class UntypedJson {
             pairs.add(Arrays.asList(value(), value()));
         }
         in.end();
-        Object tree = JsonView.object(pairs);
+        Object tree = JsonView.byKey(pairs);
         if (tree instanceof Map<?, ?> members) {
             Map<String, @Nullable Object> masked = new LinkedHashMap<>();
             members.forEach((name, value) -> masked.put(String.valueOf(name), value));

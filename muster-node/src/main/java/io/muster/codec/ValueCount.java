@@ -58,7 +58,6 @@ final class ValueCount {
         return left >= 0;
     }
 
-    @SuppressWarnings("unchecked") // the value has the type of the shape
     private boolean fits(Shape<?> shape, @Nullable Object value, int depth) {
         if (!take(1) || depth > Packer.DEPTH_MAX || knownSize(shape, value) > left) {
             return false;
@@ -71,16 +70,12 @@ final class ValueCount {
             case RecordShape record -> members(record.members(), value, below);
             case ObjectShape object -> members(object.members(), value, below);
             case SumShape sum -> {
-                Shape<?> variant = sum.variants().get(JsonView.variantOf(value));
+                Shape<?> variant = sum.variants().get(SumShape.classOf(value));
                 yield variant == null || fits(variant, value, below);
             }
-            case OptionalShape<?> optional ->
-                fits(
-                        optional.inner(),
-                        ((OptionalShape<Object>) optional).unwrap().apply(value),
-                        depth);
+            case OptionalShape<?> optional -> fits(optional.inner(), optional.content(value), depth);
             case AtomicShape atomic -> fits(atomic.inner(), atomic.content(value), below);
-            case ArrayShape array -> all(array.inner(), StateObject.elementsOf(value), below);
+            case ArrayShape array -> all(array.inner(), ArrayShape.elementsOf(value), below);
             case CollectionShape collection -> all(collection.inner(), (Collection<?>) value, below);
             case MapShape map ->
                 all(map.key(), ((Map<?, ?>) value).keySet(), below)

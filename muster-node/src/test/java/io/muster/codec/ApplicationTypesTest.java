@@ -55,8 +55,8 @@ class ApplicationTypesTest {
             assertEquals(value, copy);
             assertEquals(codec.digest(value), codec.digest(copy));
         }
-        String json = codec.toJson(bytes, Set.of());
-        assertEquals(json, codec.toJson(codec.fromJson(json), Set.of()));
+        String json = JsonValues.toJson(codec, bytes, Set.of());
+        assertEquals(json, JsonValues.toJson(codec, JsonValues.fromJson(codec, json), Set.of()));
         return json;
     }
 
@@ -161,9 +161,9 @@ class ApplicationTypesTest {
     void aSensitiveMemberIsMaskedUnderItsJsonName() {
         TypeCodec<Token> codec = codecs.of(Token.class, "test");
         byte[] bytes = codec.encode(new Token("ann", "hunter2"));
-        assertEquals("{\"user\":\"ann\",\"access_key\":\"***\"}", codec.toJson(bytes, Set.of()));
+        assertEquals("{\"user\":\"ann\",\"access_key\":\"***\"}", JsonValues.toJson(codec, bytes, Set.of()));
         assertEquals("{\"access_key\":\"***\",\"user\":\"ann\"}", UntypedJson.of(bytes, codec.sensitiveFields()));
-        assertEquals(List.of("hunter2"), codec.secrets(bytes));
+        assertEquals(List.of("hunter2"), JsonValues.secrets(codec, bytes));
     }
 
     @StoredAsJson

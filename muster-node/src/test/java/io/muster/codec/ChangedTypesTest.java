@@ -88,7 +88,7 @@ class ChangedTypesTest {
                     List.of(new StateField(field, codec)),
                     bean,
                     new RemovedMembers(Bean.class),
-                    new Subclasses(Codecs::new, null));
+                    new Subclasses(new Codecs().shapes()::detached, null));
         });
         checkAllPairs((from, value, to) -> {
             LiveState writer = state.apply(from);
@@ -101,8 +101,8 @@ class ChangedTypesTest {
         });
     }
 
-    private static ArgumentsCodec arguments(TypeCodec<Object> codec) {
-        return new ArgumentsCodec("method", List.of(codec), List.of("value"), new BitSet());
+    private ArgumentsCodec arguments(TypeCodec<Object> codec) {
+        return codecs.arguments(new Type[] {codec.type()}, new String[] {"value"}, "method");
     }
 
     /** Most pairs are refused, and exceptions are much cheaper on the short stack of a new thread. */
@@ -255,8 +255,11 @@ class ChangedTypesTest {
     @Test
     void theFailureToRestoreNamesTheFieldAndTheRemedy() {
         Packer out = new Packer();
-        codecs.of(Till.class, field -> true, "Till").of(new Till()).write(out);
-        LiveState state = codecs.of(Register.class, field -> true, "Register").of(new Register());
+        ObjectState.find(codecs, Till.class, field -> true, "Till")
+                .of(new Till())
+                .write(out);
+        LiveState state = ObjectState.find(codecs, Register.class, field -> true, "Register")
+                .of(new Register());
         String message = String.valueOf(
                 assertThrows(MalformedValueException.class, () -> state.read(new Unpacker(out.toByteArray())))
                         .getMessage());

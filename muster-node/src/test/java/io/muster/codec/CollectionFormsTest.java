@@ -52,7 +52,7 @@ class CollectionFormsTest {
         private Map<String, Integer> later;
     }
 
-    private static final ObjectState STATE = new Codecs(List.of()).of(State.class, field -> true, "");
+    private static final ObjectState STATE = ObjectState.find(new Codecs(List.of()), State.class, field -> true, "");
 
     private static byte[] bytes(LiveState live) {
         Packer out = new Packer();
@@ -150,11 +150,13 @@ class CollectionFormsTest {
     @Test
     void aMapSavedBeforeItsFieldChangedTypeIsRestoredAsTheNewType() {
         Before.Held old = new Before.Held();
-        LiveState live =
-                new Codecs(List.of()).of(Before.Held.class, f -> true, "").of(old);
+        LiveState live = ObjectState.find(new Codecs(List.of()), Before.Held.class, f -> true, "")
+                .of(old);
         old.map = new HashMap<>(Map.of("b", 2, "a", 1));
         Held now = new Held();
-        new Codecs(List.of()).of(Held.class, f -> true, "").of(now).read(new Unpacker(bytes(live)));
+        ObjectState.find(new Codecs(List.of()), Held.class, f -> true, "")
+                .of(now)
+                .read(new Unpacker(bytes(live)));
         assertEquals("{a=1, b=2}", now.map.toString());
     }
 

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ConstructorRestoreTest {
     private static LiveState live(Object bean) {
-        return new Codecs(List.of()).of(bean.getClass(), field -> true, "").of(bean);
+        return ObjectState.find(new Codecs(List.of()), bean.getClass(), field -> true, "")
+                .of(bean);
     }
 
     private static <T> byte[] save(T bean, Consumer<T> write) {

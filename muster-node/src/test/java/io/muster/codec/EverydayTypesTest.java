@@ -58,7 +58,7 @@ class EverydayTypesTest {
 
     @Test
     void atomicVariablesAreRestoredInPlace() {
-        ObjectState state = new Codecs(List.of()).of(Counters.class, field -> true, "");
+        ObjectState state = ObjectState.find(new Codecs(List.of()), Counters.class, field -> true, "");
         Counters counters = new Counters();
         LiveState live = state.of(counters);
         long blank = state.digest(counters);
@@ -82,9 +82,9 @@ class EverydayTypesTest {
         TypeCodec<Counters> codec = Samples.codec(Counters.class);
         Counters counters = new Counters();
         counters.change();
-        byte[] bytes = codec.fromJson(codec.toJson(codec.encode(counters), Set.of()));
+        byte[] bytes = JsonValues.fromJson(codec, JsonValues.toJson(codec, codec.encode(counters), Set.of()));
         assertEquals(counters.toString(), String.valueOf(codec.decode(bytes)));
-        assertThrows(IllegalArgumentException.class, () -> codec.fromJson("{\"name\":[]}"));
+        assertThrows(IllegalArgumentException.class, () -> JsonValues.fromJson(codec, "{\"name\":[]}"));
         assertEquals(
                 5L,
                 Samples.codec(Long.class).decode(Samples.codec(AtomicLong.class).encode(new AtomicLong(5))));

@@ -38,7 +38,7 @@ class ExcerptTest {
     private final Shop shop = new Shop();
 
     private String show(String prefix, int limit) {
-        ObjectState state = new Codecs().of(Shop.class, field -> true, "");
+        ObjectState state = ObjectState.find(new Codecs(), Shop.class, field -> true, "");
         assertEquals(List.of(), state.problems());
         return Excerpt.json(new Excerpt(limit).fields("Shop", state, shop, prefix))
                 .replace('"', '\'');

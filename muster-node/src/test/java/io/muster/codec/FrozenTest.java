@@ -26,9 +26,11 @@ import org.junit.jupiter.api.Test;
 /** Tests states that change between their capture and their encoding. */
 @Tag("slow")
 class FrozenTest {
-    private static final int MANY = 5 * Frozen.ELEMENTS_MIN;
+    private static final int MANY = 5 * Packer.DEFERRED_MIN;
 
-    record Item(String name, long count, Samples.@Nullable Chain chain) {}
+    record Chain(int value, @Nullable Chain next) {}
+
+record Item(String name, long count, @Nullable Chain chain) {}
 
     static final class Shop {
         private final Map<String, Integer> levels = new HashMap<>();
@@ -42,7 +44,7 @@ class FrozenTest {
         void change(int by) {
             for (int i = 0; i < MANY; i++) {
                 levels.merge("k" + i % (MANY - by), by, Integer::sum);
-                items.put("i" + i, new Item("item " + by, i, new Samples.Chain(by, null)));
+                items.put("i" + i, new Item("item " + by, i, new Chain(by, null)));
                 names.put((long) i, "name " + by);
                 recent.addFirst("r" + by);
             }
@@ -53,8 +55,7 @@ class FrozenTest {
     }
 
     private static LiveState state(Object instance) {
-        return new Codecs(List.of())
-                .of(instance.getClass(), field -> !field.isSynthetic(), "")
+        return ObjectState.find(new Codecs(List.of()), instance.getClass(), field -> !field.isSynthetic(), "")
                 .of(instance);
     }
 
@@ -134,9 +135,9 @@ class FrozenTest {
         Shop shop = new Shop();
         LiveState live = state(shop);
         shop.change(1);
-        Samples.Chain chain = null;
+        Chain chain = null;
         for (int i = 0; i < Packer.DEPTH_MAX; i++) {
-            chain = new Samples.Chain(i, chain);
+            chain = new Chain(i, chain);
         }
         shop.items.put("deep", new Item("deep", 1, chain));
         Frozen frozen = Objects.requireNonNull(Frozen.of(live::write));

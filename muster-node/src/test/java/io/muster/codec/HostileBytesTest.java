@@ -67,7 +67,7 @@ class HostileBytesTest {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(size);
         for (int level = 0; level < 31; level++) {
             bytes.write(0x81);
-            bytes.writeBytes(Members.packed("inner"));
+            bytes.writeBytes(Packer.pack(name -> name.string("inner")));
             int claim = size - bytes.size() - 5;
             bytes.writeBytes(new byte[] {
                 (byte) 0xdd, (byte) (claim >> 24), (byte) (claim >> 16), (byte) (claim >> 8), (byte) claim
@@ -98,7 +98,7 @@ class HostileBytesTest {
         ByteArrayOutputStream chain = new ByteArrayOutputStream();
         for (int i = 0; i < 100_000; i++) {
             chain.write(0x81);
-            chain.writeBytes(Members.packed("next"));
+            chain.writeBytes(Packer.pack(name -> name.string("next")));
         }
         MalformedValueException deep = assertThrows(
                 MalformedValueException.class, () -> Samples.codec(Chain.class).decode(chain.toByteArray()));

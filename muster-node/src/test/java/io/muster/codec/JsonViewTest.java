@@ -56,9 +56,9 @@ class JsonViewTest {
     @Test
     void encodedBytesConvertToTheSameJsonWithOrWithoutTheirJavaType() {
         byte[] bytes = orders.encode(order);
-        assertEquals(SHOWN, orders.toJson(bytes, Set.of()));
+        assertEquals(SHOWN, JsonValues.toJson(orders, bytes, Set.of()));
         assertEquals(SHOWN, UntypedJson.of(bytes, orders.sensitiveFields()));
-        assertEquals(List.of(NUMBER), orders.secrets(bytes));
+        assertEquals(List.of(NUMBER), JsonValues.secrets(orders, bytes));
     }
 
     @Test
@@ -68,7 +68,7 @@ class JsonViewTest {
         byte[] bytes = older.encode(new OldCard("Ann", NUMBER, 2030));
         String masked = "{\"holder\":\"Ann\",\"number\":\"***\",\"expiry\":2030}";
         assertEquals(Set.of(), older.sensitiveFields());
-        assertEquals(masked, older.toJson(bytes, orders.sensitiveFields()));
+        assertEquals(masked, JsonValues.toJson(older, bytes, orders.sensitiveFields()));
         assertEquals(masked, UntypedJson.of(bytes, orders.sensitiveFields()));
     }
 
@@ -78,10 +78,10 @@ class JsonViewTest {
         ArgumentsCodec codec =
                 codecs.arguments(method, method.getGenericParameterTypes(), new String[] {"user", "password"}, "enter");
         byte[] bytes = codec.encode(new Object[] {"ann", "hunter2"});
-        assertEquals("{\"user\":\"ann\",\"password\":\"***\"}", codec.toJson(bytes, Set.of()));
+        assertEquals("{\"user\":\"ann\",\"password\":\"***\"}", JsonValues.toJson(codec, bytes, Set.of()));
         assertEquals("[\"ann\",\"***\"]", UntypedJson.ofArguments("enter", bytes, codec.sensitiveFields()));
         assertEquals("[\"ann\",\"hunter2\"]", UntypedJson.ofArguments("other", bytes, codec.sensitiveFields()));
-        assertEquals(List.of("hunter2"), codec.secrets(bytes));
+        assertEquals(List.of("hunter2"), JsonValues.secrets(codec, bytes));
 
         byte[] older = codecs.arguments(new Type[] {String.class}, new String[] {"password"}, "enter")
                 .encode(new Object[] {"hunter2"});
@@ -94,8 +94,8 @@ class JsonViewTest {
         for (int size = 0; size < bytes.length; size++) {
             byte[] cut = Arrays.copyOf(bytes, size);
             assertEquals("\"(" + size + " unreadable bytes)\"", UntypedJson.of(cut, Set.of()));
-            assertEquals(List.of(), orders.secrets(cut));
-            assertThrows(MalformedValueException.class, () -> orders.toJson(cut, Set.of()));
+            assertEquals(List.of(), JsonValues.secrets(orders, cut));
+            assertThrows(MalformedValueException.class, () -> JsonValues.toJson(orders, cut, Set.of()));
         }
     }
 
@@ -105,7 +105,7 @@ class JsonViewTest {
                 .replace("FAST", "fast")
                 .replace(":2,", ":\"2\",")
                 .replace("12:00:00Z", "13:00:00+01:00");
-        assertArrayEquals(orders.encode(order), orders.fromJson(json));
+        assertArrayEquals(orders.encode(order), JsonValues.fromJson(orders, json));
     }
 
     @Test
@@ -122,8 +122,9 @@ class JsonViewTest {
     }
 
     private void refused(String json, String start) {
-        String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> orders.fromJson(json))
-                .getMessage());
+        String message =
+                String.valueOf(assertThrows(IllegalArgumentException.class, () -> JsonValues.fromJson(orders, json))
+                        .getMessage());
         assertTrue(message.startsWith(start), message);
     }
 }

@@ -107,7 +107,7 @@ class LiveStateTest {
         }
     }
 
-    private final ObjectState state = new Codecs(List.of()).of(Shop.class, field -> true, "");
+    private final ObjectState state = ObjectState.find(new Codecs(List.of()), Shop.class, field -> true, "");
 
     private static byte[] bytes(LiveState live) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -212,11 +212,12 @@ class LiveStateTest {
     @Test
     void aFieldMissingFromTheSnapshotGetsItsInitialValue() {
         Outer.Shelf old = new Outer.Shelf();
-        byte[] bytes =
-                bytes(new Codecs(List.of()).of(Outer.Shelf.class, f -> true, "").of(old));
+        byte[] bytes = bytes(ObjectState.find(new Codecs(List.of()), Outer.Shelf.class, f -> true, "")
+                .of(old));
         assertEquals(15, old.sum());
         Shelf shelf = new Shelf();
-        LiveState live = new Codecs(List.of()).of(Shelf.class, f -> true, "").of(shelf);
+        LiveState live = ObjectState.find(new Codecs(List.of()), Shelf.class, f -> true, "")
+                .of(shelf);
         shelf.limit = 5;
         shelf.kinds.clear();
         read(live, bytes);
@@ -230,7 +231,8 @@ class LiveStateTest {
         class Deep {
             Samples.@Nullable Chain chain;
         }
-        ObjectState deep = new Codecs(List.of()).of(Deep.class, f -> f.getName().equals("chain"), "");
+        ObjectState deep = ObjectState.find(
+                new Codecs(List.of()), Deep.class, f -> f.getName().equals("chain"), "");
         Deep holder = new Deep();
         LiveState live = deep.of(holder);
         for (int i = 0; i < Packer.DEPTH_MAX; i++) {
@@ -267,11 +269,12 @@ class LiveStateTest {
         account.balance = 5;
         account.owner = "ann";
         Deposit deposit = new Deposit();
-        LiveState later =
-                new Codecs(List.of()).of(Deposit.class, field -> true, "").of(deposit);
+        LiveState later = ObjectState.find(new Codecs(List.of()), Deposit.class, field -> true, "")
+                .of(deposit);
         read(
                 later,
-                bytes(new Codecs(List.of()).of(Account.class, field -> true, "").of(account)));
+                bytes(ObjectState.find(new Codecs(List.of()), Account.class, field -> true, "")
+                        .of(account)));
         assertEquals(List.of(5, "ann", 7), List.of(deposit.balance, deposit.owner, deposit.limit));
     }
 
@@ -286,7 +289,10 @@ class LiveStateTest {
                     List.of(gone, "Account.balance").stream().sorted().toList();
             ids.forEach(out::string);
             ids.forEach(id -> out.integer(id.equals(gone) ? 1 : 2));
-            read(new Codecs(List.of()).of(Account.class, field -> true, "").of(account), out.toByteArray());
+            read(
+                    ObjectState.find(new Codecs(List.of()), Account.class, field -> true, "")
+                            .of(account),
+                    out.toByteArray());
             assertEquals(2, account.balance, gone);
         }
     }
@@ -311,10 +317,10 @@ class LiveStateTest {
         Payments payments = new Payments();
         ((Ledger) payments).entries.put("a", 1);
         payments.entries.add(7);
-        ObjectState before = new Codecs(List.of()).of(Payments.class, field -> true, "");
+        ObjectState before = ObjectState.find(new Codecs(List.of()), Payments.class, field -> true, "");
         Invoices invoices = new Invoices();
-        LiveState after =
-                new Codecs(List.of()).of(Invoices.class, field -> true, "").of(invoices);
+        LiveState after = ObjectState.find(new Codecs(List.of()), Invoices.class, field -> true, "")
+                .of(invoices);
         byte[] bytes = bytes(before.of(payments));
         read(after, bytes);
         assertEquals(Map.of("a", 1), ((Ledger) invoices).entries);
@@ -329,7 +335,8 @@ class LiveStateTest {
         out.string("Shelf.count");
         out.integer(1);
         out.integer(1);
-        LiveState live = new Codecs(List.of()).of(Shelf.class, f -> true, "").of(new Shelf());
+        LiveState live = ObjectState.find(new Codecs(List.of()), Shelf.class, f -> true, "")
+                .of(new Shelf());
         assertThrows(MalformedValueException.class, () -> live.read(new Unpacker(out.toByteArray())));
     }
 
@@ -338,7 +345,7 @@ class LiveStateTest {
         class Line {
             final ArrayDeque<String> waiting = new ArrayDeque<>();
         }
-        ObjectState lines = new Codecs(List.of()).of(Line.class, f -> !f.isSynthetic(), "");
+        ObjectState lines = ObjectState.find(new Codecs(List.of()), Line.class, f -> !f.isSynthetic(), "");
         Line line = new Line();
         LiveState live = lines.of(line);
         line.waiting.addAll(List.of("c", "a", "b"));

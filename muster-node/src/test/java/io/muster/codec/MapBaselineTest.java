@@ -50,7 +50,7 @@ class MapBaselineTest {
     private final LiveState to = stateOf(target);
 
     private static LiveState stateOf(Maps maps) {
-        return new Codecs().of(Maps.class, field -> true, "").of(maps);
+        return ObjectState.find(new Codecs(), Maps.class, field -> true, "").of(maps);
     }
 
     private Baseline fill(List<Map<Integer, Row>> maps) {
@@ -161,7 +161,7 @@ class MapBaselineTest {
 
     @Test
     void aFrozenDigestIsThatOfItsMoment() {
-        ObjectState fields = new Codecs().of(Maps.class, field -> true, "");
+        ObjectState fields = ObjectState.find(new Codecs(), Maps.class, field -> true, "");
         IntStream.range(0, 50_000).forEach(key -> donor.large.put(key, new Row("", key)));
         long digest = fields.digest(donor);
         assertTrue(fields.isHashedLater(donor));

@@ -32,7 +32,7 @@ class ObjectStateTest {
     }
 
     private static ObjectState state(Class<?> type) {
-        return new Codecs(List.of()).of(type, ObjectStateTest::isState, "");
+        return ObjectState.find(new Codecs(List.of()), type, ObjectStateTest::isState, "");
     }
 
     @Retention(RetentionPolicy.RUNTIME)

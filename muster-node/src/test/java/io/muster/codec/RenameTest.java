@@ -92,7 +92,7 @@ class RenameTest {
     }
 
     private ObjectState state(Object instance) {
-        return codecs.of(instance.getClass(), field -> true, "");
+        return ObjectState.find(codecs, instance.getClass(), field -> true, "");
     }
 
     private static byte[] saved(LiveState state) {

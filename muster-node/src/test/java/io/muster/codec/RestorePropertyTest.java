@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RestorePropertyTest {
     private static final int CALLS = 300;
-    private static final ObjectState STATE = new Codecs().of(Ordinary.class, field -> true, "");
+    private static final ObjectState STATE = ObjectState.find(new Codecs(), Ordinary.class, field -> true, "");
 
     @Test
     void aRestoredBeanBehavesLikeAPlainOne() {

@@ -104,7 +104,7 @@ class SingletonValuesTest {
     }
 
     private static LiveState live(Invoices bean) {
-        return ObjectState.build(new Codecs(), Invoices.class, field -> true, "Invoices")
+        return ObjectState.find(new Codecs(), Invoices.class, field -> true, "Invoices")
                 .of(bean);
     }
 

@@ -139,7 +139,7 @@ class SortOrdersTest {
 
     @Test
     void aDescendingMapViewKeepsItsOrderWhenRestoredFromASnapshot() {
-        ObjectState fields = new Codecs(List.of()).of(State.class, field -> true, "");
+        ObjectState fields = ObjectState.find(new Codecs(List.of()), State.class, field -> true, "");
         State saved = new State();
         LiveState live = fields.of(saved);
         saved.view = letters(null).descendingMap();

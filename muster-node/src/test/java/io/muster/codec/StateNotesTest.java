@@ -99,7 +99,7 @@ class StateNotesTest {
     }
 
     private static ObjectState stateOf(Object bean) {
-        return new Codecs(List.of()).of(bean.getClass(), field -> true, "");
+        return ObjectState.find(new Codecs(List.of()), bean.getClass(), field -> true, "");
     }
 
     private static LiveState live(Object bean) {
@@ -164,7 +164,7 @@ class StateNotesTest {
     void aLargeSharedIndexIsCapturedForTheBackground() {
         Users users = new Users();
         LiveState state = live(users);
-        for (int i = 0; i < 2 * Frozen.ELEMENTS_MIN; i++) {
+        for (int i = 0; i < 2 * Packer.DEFERRED_MIN; i++) {
             users.byKey.put("k" + i, users.byId.computeIfAbsent("a" + i, id -> new User()));
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class StateObjectTest {
-    private static final int MANY = 2 * Frozen.ELEMENTS_MIN;
+    private static final int MANY = 2 * Packer.DEFERRED_MIN;
 
     record Key(String tenant, int id) {}
 
@@ -64,7 +64,7 @@ class StateObjectTest {
     }
 
     private final Bean bean = new Bean();
-    private final ObjectState state = new Codecs().of(Bean.class, field -> true, "");
+    private final ObjectState state = ObjectState.find(new Codecs(), Bean.class, field -> true, "");
     private final StateObject object = new StateObject("Bean", state, bean);
 
     private FieldView field(String name) {
@@ -191,7 +191,7 @@ class StateObjectTest {
     @Test
     void theBoundedDigestNeverVisitsAllOfALargeAtomicVariableOrLinkedQueue() {
         Hidden hidden = new Hidden();
-        ObjectState fields = new Codecs().of(Hidden.class, field -> true, "");
+        ObjectState fields = ObjectState.find(new Codecs(), Hidden.class, field -> true, "");
         List<Long> many = new ArrayList<>(Collections.nCopies(ValueCount.SMALL, 1L));
         hidden.reference.set(many);
         hidden.queue.addAll(many);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ObjectGraph;
 import io.muster.codec.Codecs;
+import io.muster.codec.ObjectState;
 import io.muster.serializer.eclipse.Samples.Color;
 import io.muster.serializer.eclipse.Samples.Station;
 import io.muster.serializer.eclipse.Samples.Track;
@@ -141,8 +142,9 @@ class GraphCodecTest {
 
     @Test
     void aDeclaredTypeThatCannotBeSavedIsADeploymentProblem() {
-        String problems =
-                new Codecs().of(WithThread.class, field -> true, "").problems().toString();
+        String problems = ObjectState.find(new Codecs(), WithThread.class, field -> true, "")
+                .problems()
+                .toString();
         assertTrue(problems.contains("WithThread.field") && problems.contains("java.lang.Thread"), problems);
     }
 
@@ -151,7 +153,8 @@ class GraphCodecTest {
         private Deployment() {}
 
         public static void main(String[] args) {
-            System.out.println(new Codecs().of(Narrow.class, field -> true, "").problems());
+            System.out.println(ObjectState.find(new Codecs(), Narrow.class, field -> true, "")
+                    .problems());
         }
     }
 

@@ -278,7 +278,8 @@ public final class BeanStateMachine
     public @Nullable String showCommand(byte[] command) {
         CommandTable.Call call = table.decode(command, 0);
         return Excerpt.json(Map.of(
-                call.command().name(), call.command().method().arguments().excerpt(call.arguments())));
+                call.command().name(),
+                Excerpt.ofArguments(call.command().method().arguments(), call.arguments())));
     }
 
     @Override

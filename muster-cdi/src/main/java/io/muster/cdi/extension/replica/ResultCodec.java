@@ -126,7 +126,7 @@ public final class ResultCodec {
         } catch (MalformedValueException e) {
             String done = method instanceof BeanMethod.WriteMethod ? " was applied at index " + index : " has run";
             throw new ApplicationFailedException(
-                    e.getClass().getName(),
+                    FailureCodec.storedName(e),
                     method.where() + done + " under another release, whose result this one cannot read: "
                             + e.getMessage());
         }

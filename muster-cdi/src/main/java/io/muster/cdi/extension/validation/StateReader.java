@@ -133,7 +133,7 @@ final class StateReader {
     }
 
     ObjectState read() {
-        ObjectState state = codecs.of(type.getJavaClass(), this::isState, "");
+        ObjectState state = ObjectState.find(codecs, type.getJavaClass(), this::isState, "");
         Map<String, Field> fields = new HashMap<>();
         Set<String> twice = new HashSet<>();
         for (Field field : ClassMembers.fields(type.getJavaClass()).toList()) {

@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.CommandRejectedException;
 import io.muster.MusterConfig;
+import io.muster.codec.JsonValues;
 import io.muster.codec.TypeCodec;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.inbox.Address;
@@ -237,8 +238,8 @@ final class Delivery implements Activation.Job {
 
     private InboxCommand failed(Throwable thrown) {
         int delivery = message.failures() + 1;
-        List<String> secrets =
-                method.arguments().secrets(message.call().arguments().array());
+        List<String> secrets = JsonValues.secrets(
+                method.arguments(), message.call().arguments().array());
         Level level = delivery == 1 ? Level.WARNING : Level.DEBUG;
         String line = "MUSTER-0860 delivery " + delivery + " of " + this + " failed";
         if (secrets.isEmpty()) {

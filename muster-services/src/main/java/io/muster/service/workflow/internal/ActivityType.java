@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.JsonValues;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
@@ -131,7 +132,7 @@ public final class ActivityType implements RecordedArguments.Callee {
     @Override
     public String print(Bytes encoded) {
         if (!arguments.sensitiveFields().isEmpty()) {
-            return arguments.toJson(encoded.array(), Set.of());
+            return JsonValues.toJson(arguments, encoded.array(), Set.of());
         }
         String list = Arrays.deepToString(arguments.decode(encoded.array()));
         return "(" + list.substring(1, list.length() - 1) + ")";
@@ -144,7 +145,7 @@ public final class ActivityType implements RecordedArguments.Callee {
 
     /** Returns the values of the sensitive fields in some arguments, which the text of an exception may quote. */
     public List<String> secrets(Bytes encoded) {
-        return arguments.secrets(encoded.array());
+        return JsonValues.secrets(arguments, encoded.array());
     }
 
     ArgumentsCodec argumentsCodec() {

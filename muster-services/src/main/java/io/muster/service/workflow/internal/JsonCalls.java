@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
+import io.muster.codec.JsonValues;
 import io.muster.codec.TypeCodec;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.StartOptions;
@@ -162,7 +163,7 @@ public final class JsonCalls {
     }
 
     private static @Nullable Object decode(TypeCodec<Object> codec, String json) {
-        return codec.decode(codec.fromJson(json));
+        return codec.decode(JsonValues.fromJson(codec, json));
     }
 
     /** Returns a workflow or job by its stored name, or throws {@link ServiceException}. */

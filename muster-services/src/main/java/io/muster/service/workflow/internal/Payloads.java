@@ -5,6 +5,7 @@ import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.JsonValues;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
@@ -218,7 +219,7 @@ public final class Payloads {
         TypeCodec<Object> codec = signalCodecs.get(value.getClass());
         return codec == null
                 ? List.of()
-                : codec.secrets(Signal.of(bytes).value().array());
+                : JsonValues.secrets(codec, Signal.of(bytes).value().array());
     }
 
     /** Decodes a value of {@link #typed(String, Object)}, and refuses one of another type. */

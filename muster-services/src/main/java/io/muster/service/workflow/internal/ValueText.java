@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.JsonValues;
 import io.muster.codec.UntypedJson;
 import io.muster.json.Json;
 import io.muster.service.internal.Bytes;
@@ -55,7 +56,9 @@ public final class ValueText {
         WorkflowType type = catalog.workflow(workflow);
         return firstOf(
                 bytes,
-                () -> type == null || bytes == null ? null : type.inputCodec().toJson(bytes.array(), sensitive),
+                () -> type == null || bytes == null
+                        ? null
+                        : JsonValues.toJson(type.inputCodec(), bytes.array(), sensitive),
                 () -> untyped(bytes));
     }
 
@@ -64,7 +67,7 @@ public final class ValueText {
         WorkflowType type = catalog.workflow(workflow);
         return firstOf(
                 bytes,
-                () -> type == null ? null : type.resultCodec().toJson(bytes.array(), sensitive),
+                () -> type == null ? null : JsonValues.toJson(type.resultCodec(), bytes.array(), sensitive),
                 () -> untyped(bytes));
     }
 
@@ -75,7 +78,7 @@ public final class ValueText {
                 ? ""
                 : firstOf(
                         bytes,
-                        () -> type == null ? null : type.argumentsCodec().toJson(bytes.array(), sensitive),
+                        () -> type == null ? null : JsonValues.toJson(type.argumentsCodec(), bytes.array(), sensitive),
                         () -> UntypedJson.ofArguments(activity, bytes.array(), sensitive));
     }
 
@@ -84,7 +87,7 @@ public final class ValueText {
         ActivityType type = catalog.activity(activity);
         return firstOf(
                 bytes,
-                () -> type == null ? null : type.resultCodec().toJson(bytes.array(), sensitive),
+                () -> type == null ? null : JsonValues.toJson(type.resultCodec(), bytes.array(), sensitive),
                 () -> untyped(bytes));
     }
 
@@ -97,7 +100,9 @@ public final class ValueText {
         var codec = catalog.payloads().knownCodec(signal.type());
         return firstOf(
                 signal.value(),
-                () -> codec == null ? null : codec.toJson(signal.value().array(), sensitive),
+                () -> codec == null
+                        ? null
+                        : JsonValues.toJson(codec, signal.value().array(), sensitive),
                 () -> untyped(signal.value()));
     }
 

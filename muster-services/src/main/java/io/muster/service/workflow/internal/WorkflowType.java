@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.bytecode.CodeFingerprint;
+import io.muster.codec.JsonValues;
 import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeVariables;
@@ -139,7 +140,10 @@ public final class WorkflowType implements RecordedArguments.Callee {
 
     @Override
     public String print(Bytes encoded) {
-        return "(" + (input.sensitiveFields().isEmpty() ? input(encoded) : input.toJson(encoded.array(), Set.of()))
+        return "("
+                + (input.sensitiveFields().isEmpty()
+                        ? input(encoded)
+                        : JsonValues.toJson(input, encoded.array(), Set.of()))
                 + ")";
     }
 
@@ -189,7 +193,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
 
     /** Returns an ending with the sensitive values of an input masked in its texts. */
     public Ending masked(Ending ending, Bytes encodedInput) {
-        return ending.masking(input.secrets(encodedInput.array()));
+        return ending.masking(JsonValues.secrets(input, encodedInput.array()));
     }
 
     /** Returns this workflow, or throws {@link Unreadable} if this node would misread its inputs or results. */

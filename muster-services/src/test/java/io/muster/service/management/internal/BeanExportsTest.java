@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
+import io.muster.codec.ObjectState;
 import io.muster.codec.StateObject;
 import io.muster.json.Json;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +26,8 @@ class BeanExportsTest {
 
     private long now;
     private final Notes notes = new Notes();
-    private final StateObject bean = new StateObject("Notes", new Codecs().of(Notes.class, field -> true, ""), notes);
+    private final StateObject bean =
+            new StateObject("Notes", ObjectState.find(new Codecs(), Notes.class, field -> true, ""), notes);
     private final BeanExports exports = new BeanExports((Host) Proxy.newProxyInstance(
             Host.class.getClassLoader(), new Class<?>[] {Host.class}, (host, nanoTime, none) -> now));
 
