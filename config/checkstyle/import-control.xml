@@ -96,21 +96,38 @@
     <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="wire">
-    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(duty|record|raft|raft\.quorum|spi|codec\.msgpack)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="codec">
     <disallow pkg="io.muster.duty"/>
     <allow pkg="io.muster.(spi|bytecode)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
+    <!-- The codec's own layers are msgpack, type, shape, this package, state and view. -->
+    <allow pkg="io.muster.codec.(msgpack|type|shape)" regex="true" exact-match="true" local-only="true"/>
+    <subpackage name="msgpack">
+      <disallow pkg="io.muster.codec"/>
+    </subpackage>
+    <subpackage name="type">
+      <allow pkg="io.muster.codec.msgpack"/>
+    </subpackage>
+    <subpackage name="shape">
+      <allow pkg="io.muster.codec.(msgpack|type)" regex="true" exact-match="true"/>
+    </subpackage>
+    <subpackage name="state">
+      <allow pkg="io.muster.codec(\.(msgpack|type|shape))?" regex="true" exact-match="true"/>
+    </subpackage>
+    <subpackage name="view">
+      <allow pkg="io.muster.codec"/>
+    </subpackage>
   </subpackage>
   <!-- Applying an entry is a function of the log, shared by the node and the simulator. -->
   <subpackage name="release">
-    <allow pkg="io.muster.(raft|spi|codec|config)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|codec(\.(msgpack|type|state|view))?|config)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="inspect">
-    <allow pkg="io.muster.(spi|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|codec(\.(msgpack|type|state|view))?)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="bytecode">
@@ -121,7 +138,7 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="apply">
-    <allow pkg="io.muster.(raft|spi|read|codec|bytecode|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|read|codec(\.(msgpack|type|state|view))?|bytecode|release|inspect)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="tls">
@@ -265,7 +282,7 @@
 
   <subpackage name="serializer">
     <allow pkg="org.eclipse.serializer"/>
-    <allow class="io.muster.codec.ZonedTimes"/>
+    <allow class="io.muster.codec.type.ZonedTimes"/>
     <allow pkg="io.muster" exact-match="true"/>
     <allow pkg="io.muster.spi"/>
   </subpackage>
@@ -274,7 +291,7 @@
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec(\.(msgpack|type|state|view))?|release|inspect|status)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.KeySizes"/>
@@ -304,7 +321,7 @@
     <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec(\.(msgpack|type|state|view))?|release|inspect|status)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->

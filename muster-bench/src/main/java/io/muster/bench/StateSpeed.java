@@ -2,10 +2,10 @@ package io.muster.bench;
 
 import io.muster.LargeMap;
 import io.muster.codec.Codecs;
-import io.muster.codec.Frozen;
-import io.muster.codec.LiveState;
-import io.muster.codec.ObjectState;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.state.Frozen;
+import io.muster.codec.state.LiveState;
+import io.muster.codec.state.ObjectState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.lang.management.ManagementFactory;

@@ -2,7 +2,7 @@ package io.muster.apply;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
-import io.muster.codec.MalformedValueException;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.raft.Entry;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;

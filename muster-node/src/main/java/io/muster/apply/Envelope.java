@@ -2,9 +2,9 @@ package io.muster.apply;
 
 import io.muster.CommandId;
 import io.muster.WriteOptions;
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.release.ReleaseEntry;

@@ -1,9 +1,9 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
-import io.muster.codec.Baseline;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.state.Baseline;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;

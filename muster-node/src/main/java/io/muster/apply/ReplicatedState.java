@@ -4,7 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
-import io.muster.codec.Packer;
+import io.muster.codec.msgpack.Packer;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.Invariant;

@@ -1,7 +1,7 @@
 package io.muster.apply;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.StateWriter;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.muster.apply;
 
 import io.muster.ApplyContext;
-import io.muster.codec.Baseline;
+import io.muster.codec.state.Baseline;
 import io.muster.release.LocalRelease;
 import io.muster.release.Switch;
 import io.muster.release.Trial;

@@ -1,7 +1,7 @@
 package io.muster.apply;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 
 /**
  * The result that is stored for retries of a command.

@@ -1,10 +1,10 @@
 package io.muster.apply;
 
 import io.muster.Group;
-import io.muster.codec.Losses;
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.type.Losses;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import io.muster.spi.QueryHandler;

@@ -2,9 +2,9 @@ package io.muster.apply;
 
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
-import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.type.CodecProblem;
 import io.muster.spi.QueryHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;

@@ -1,5 +1,13 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.OrderPolicy;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.SpareBuffers;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.type.Masks;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +36,8 @@ public final class ArgumentsCodec {
         this.parameters = List.copyOf(parameters);
     }
 
-    List<Shape<Object>> shapes() {
+    /** Returns the shapes of the parameters, in order. */
+    public List<Shape<Object>> shapes() {
         return parameters.stream().map(TypeCodec::shape).toList();
     }
 

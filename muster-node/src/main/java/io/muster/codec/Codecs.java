@@ -1,6 +1,10 @@
 package io.muster.codec;
 
 import io.muster.MusterConfig;
+import io.muster.codec.shape.SensitiveMembers;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.ShapeCache;
+import io.muster.codec.type.CodecProblem;
 import io.muster.config.StorageKeys;
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Method;
@@ -81,7 +85,7 @@ public final class Codecs {
     }
 
     /** Returns the shapes that the codecs of this instance share. */
-    ShapeCache shapes() {
+    public ShapeCache shapes() {
         return shapes;
     }
 

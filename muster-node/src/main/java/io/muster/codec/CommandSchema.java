@@ -1,5 +1,12 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.Scalars;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.type.Losses;
+import io.muster.codec.type.RemovedMembers;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

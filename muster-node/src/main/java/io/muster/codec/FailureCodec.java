@@ -1,5 +1,10 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.CodecProblem;
 import java.lang.reflect.Constructor;
 import java.time.DateTimeException;
 import java.util.ArrayDeque;

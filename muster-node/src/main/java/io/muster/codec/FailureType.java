@@ -1,5 +1,18 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.Members;
+import io.muster.codec.shape.OwnedField;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.ShapeBuilder;
+import io.muster.codec.shape.StoredNames;
+import io.muster.codec.type.CodecProblem;
+import io.muster.codec.type.MemberAccess;
+import io.muster.codec.type.Resolved;
+import io.muster.codec.type.SignaturePath;
+import io.muster.codec.type.UnsupportedTypes;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;

@@ -1,5 +1,10 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.Format;
+import io.muster.codec.shape.CollectionForms;
+import io.muster.codec.shape.JsonLikeShape;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.type.RemovedMembers;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

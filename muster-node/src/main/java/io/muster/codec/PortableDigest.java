@@ -1,5 +1,11 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.Format;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Losses;
+
 /**
  * Hashes an encoded value so that builds with different classes agree. The order of members does not count, and
  * neither does a member that is zero, null or empty.

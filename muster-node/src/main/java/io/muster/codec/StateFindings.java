@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.NotEncodableException;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -55,7 +56,7 @@ public final class StateFindings implements AutoCloseable {
 
     /** Returns the survey of some states. The current snapshot, if any, surveys them only once. */
     @SuppressWarnings("unchecked") // equal states have the same kind of survey
-    static <S, R> R survey(S states, Function<S, R> surveyor) {
+    public static <S, R> R survey(S states, Function<S, R> surveyor) {
         StateFindings current = CURRENT.get();
         if (current == null || current.inspects) {
             return surveyor.apply(states);
@@ -73,7 +74,7 @@ public final class StateFindings implements AutoCloseable {
     }
 
     /** Records the field at which a capture has become too large to be brief. Returns whether it must give up. */
-    static boolean addLarge(String field) {
+    public static boolean addLarge(String field) {
         StateFindings current = CURRENT.get();
         if (current != null && current.largeField == null) {
             current.largeField = field;
@@ -86,24 +87,28 @@ public final class StateFindings implements AutoCloseable {
         return largeField;
     }
 
-    static boolean inspects() {
+    /** Returns whether the current thread runs an inspection. */
+    public static boolean inspects() {
         StateFindings current = CURRENT.get();
         return current != null && current.inspects;
     }
 
-    static @Nullable String olderMember() {
+    /** Returns the member that {@link #ofSnapshot} has named for the current thread, or null. */
+    public static @Nullable String olderMember() {
         StateFindings current = CURRENT.get();
         return current == null ? null : current.olderMember;
     }
 
-    static void addChange(String finding) {
+    /** Records a value that would behave differently after a restore. */
+    public static void addChange(String finding) {
         StateFindings current = CURRENT.get();
         if (current != null && current.changes.size() < FINDINGS_MAX) {
             current.changes.add(finding);
         }
     }
 
-    static void addFailure(NotEncodableException failure) {
+    /** Records a value that would make a snapshot fail. */
+    public static void addFailure(NotEncodableException failure) {
         StateFindings current = CURRENT.get();
         if (current != null && current.failures.size() < FINDINGS_MAX) {
             current.failures.add(describe(failure));

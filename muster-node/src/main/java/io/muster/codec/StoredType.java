@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.codec.shape.JsonLikeShape;
 import java.util.List;
 import java.util.SortedMap;
 

@@ -1,5 +1,16 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OrderPolicy;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.SpareBuffers;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.NoteReader;
+import io.muster.codec.shape.SensitiveMembers;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.Tracker;
+import io.muster.codec.type.Resolved;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +32,8 @@ public final class TypeCodec<T> {
     // The cached result of sensitiveFields(), or null. Racing threads may compute it twice.
     private volatile @Nullable Set<String> sensitiveFields;
 
-    TypeCodec(Type type, String where, Shape<T> shape) {
+    /** Creates the codec of a shape. {@code where} begins the message of each failure. */
+    public TypeCodec(Type type, String where, Shape<T> shape) {
         this.type = type;
         this.where = where;
         this.shape = shape;
@@ -34,7 +46,7 @@ public final class TypeCodec<T> {
     }
 
     /** Returns whether the values are deeply immutable. */
-    boolean immutable() {
+    public boolean immutable() {
         return immutable;
     }
 
@@ -152,7 +164,7 @@ public final class TypeCodec<T> {
      * collection, the decoder refills it instead of creating one.
      */
     @SuppressWarnings("unchecked") // the value has the type of the shape
-    void write(Packer out, @Nullable T value, @Nullable Object initial) {
+    public void write(Packer out, @Nullable T value, @Nullable Object initial) {
         out.at(where);
         try {
             Tracker.write(out, (Shape<Object>) shape, value, initial);
@@ -179,8 +191,7 @@ public final class TypeCodec<T> {
      * that collection instead of creating a new one.
      */
     @SuppressWarnings("unchecked") // the value was decoded by the shape
-    @Nullable
-    T refill(Unpacker in, @Nullable Object initial) {
+    public @Nullable T refill(Unpacker in, @Nullable Object initial) {
         try {
             return (T) NoteReader.next(in, (Shape<Object>) shape, initial);
         } catch (MalformedValueException e) {
@@ -195,7 +206,7 @@ public final class TypeCodec<T> {
      * Copies the content of a decoded value into {@code kept}, an object that cannot be replaced because a final field
      * holds it. Returns false if the content cannot be copied in place.
      */
-    boolean move(T value, T kept) {
+    public boolean move(T value, T kept) {
         return shape.move(value, kept);
     }
 
@@ -243,7 +254,8 @@ public final class TypeCodec<T> {
         return TypeOutline.of(shape);
     }
 
-    Shape<T> shape() {
+    /** Returns the shape that encodes and decodes the values. */
+    public Shape<T> shape() {
         return shape;
     }
 

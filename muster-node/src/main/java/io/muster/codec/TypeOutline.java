@@ -1,5 +1,18 @@
 package io.muster.codec;
 
+import io.muster.codec.shape.ArrayShape;
+import io.muster.codec.shape.AtomicShape;
+import io.muster.codec.shape.CollectionShape;
+import io.muster.codec.shape.EnumShape;
+import io.muster.codec.shape.JsonShape;
+import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.Members;
+import io.muster.codec.shape.ObjectShape;
+import io.muster.codec.shape.OptionalShape;
+import io.muster.codec.shape.RecordShape;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.StoredNames;
+import io.muster.codec.shape.SumShape;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;

@@ -1,6 +1,6 @@
 package io.muster.inspect;
 
-import io.muster.codec.StateObject;
+import io.muster.codec.view.StateObject;
 import io.muster.spi.CommandHandler;
 import java.util.List;
 import java.util.OptionalLong;

@@ -3,7 +3,7 @@ package io.muster.inspect;
 import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
-import io.muster.codec.StateObject;
+import io.muster.codec.view.StateObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.muster.node;
 
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.release.Releases;

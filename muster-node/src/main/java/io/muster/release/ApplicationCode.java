@@ -1,7 +1,7 @@
 package io.muster.release;
 
 import io.muster.ApplyContext;
-import io.muster.codec.Baseline;
+import io.muster.codec.state.Baseline;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.muster.release;
 
 /**
- * The copy of a {@link io.muster.codec.Baseline} into the log, which precedes the switch of a large state. It lasts
- * until that switch ends.
+ * The copy of a {@code Baseline} into the log, which precedes the switch of a large state. It
+ * lasts until that switch ends.
  *
  * <p>No snapshot is taken meanwhile. Every node that reaches the switch has therefore read the whole copy, and
  * snapshots need not record a preparation.

@@ -1,7 +1,7 @@
 package io.muster.release;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.Payload;
 
 /**
@@ -30,8 +30,8 @@ public sealed interface ReleaseEntry {
     record Seal(long after, long target, long patienceMillis) implements ReleaseEntry {}
 
     /**
-     * Asks a replica to copy its {@link io.muster.codec.Baseline} into the log, while writes continue. It is encoded as
-     * a seal with a negative index, which earlier versions ignore.
+     * Asks a replica to copy its {@code Baseline} into the log, while writes continue. It is
+     * encoded as a seal with a negative index, which earlier versions ignore.
      *
      * @param after the index at which the previous switch ended
      * @param patienceMillis how long replicas wait for the next step

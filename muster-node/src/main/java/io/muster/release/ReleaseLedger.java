@@ -1,7 +1,7 @@
 package io.muster.release;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
 import java.util.Collection;

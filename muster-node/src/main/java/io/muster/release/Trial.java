@@ -1,6 +1,6 @@
 package io.muster.release;
 
-import io.muster.codec.Losses;
+import io.muster.codec.type.Losses;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

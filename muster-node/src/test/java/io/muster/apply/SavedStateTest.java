@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
-import io.muster.codec.Packer;
+import io.muster.codec.msgpack.Packer;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;

@@ -11,7 +11,7 @@ import io.muster.CommandId;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.StateMachine;
-import io.muster.codec.MalformedValueException;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;

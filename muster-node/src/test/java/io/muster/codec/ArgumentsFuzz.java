@@ -9,6 +9,8 @@ import io.muster.codec.Samples.Chain;
 import io.muster.codec.Samples.Figure;
 import io.muster.codec.Samples.Order;
 import io.muster.codec.Samples.TypeOf;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.fuzz.Allocation;
 import io.muster.fuzz.Bytes;
 import java.lang.reflect.Type;

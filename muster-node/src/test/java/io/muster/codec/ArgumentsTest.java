@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.codec.type.Containers;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.codec.CodecProblem.Kind;
 import io.muster.codec.Samples.TypeOf;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.type.CodecProblem.Kind;
 import java.io.InputStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.Dropped;
 import io.muster.Formerly;
+import io.muster.codec.msgpack.MalformedValueException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

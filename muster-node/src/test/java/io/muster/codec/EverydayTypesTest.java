@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.state.LiveState;
+import io.muster.codec.state.ObjectState;
+import io.muster.codec.view.JsonValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

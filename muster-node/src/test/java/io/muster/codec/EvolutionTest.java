@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.codec.msgpack.MalformedValueException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.codec.CodecProblem.Kind;
+import io.muster.codec.state.ObjectState;
+import io.muster.codec.state.StateField;
+import io.muster.codec.type.CodecProblem;
+import io.muster.codec.type.CodecProblem.Kind;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Field;

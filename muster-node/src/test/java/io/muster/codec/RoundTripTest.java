@@ -25,6 +25,8 @@ import io.muster.codec.Samples.Path;
 import io.muster.codec.Samples.Square;
 import io.muster.codec.Samples.Tree;
 import io.muster.codec.Samples.TypeOf;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;

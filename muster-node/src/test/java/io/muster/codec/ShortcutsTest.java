@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.type.Added;
 import io.muster.spi.ValueCodec;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.state.LiveState;
+import io.muster.codec.state.ObjectState;
+import io.muster.codec.type.MemberAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

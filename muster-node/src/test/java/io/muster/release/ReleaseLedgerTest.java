@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;

@@ -7,7 +7,7 @@ import io.muster.ApplyContext;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.StateMachine;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.groups.ClientDirectory;
 import io.muster.node.loop.LeaderReport;
 import io.muster.raft.EntryId;

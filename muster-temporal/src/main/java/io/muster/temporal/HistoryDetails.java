@@ -1,7 +1,7 @@
 package io.muster.temporal;
 
 import com.google.protobuf.util.Timestamps;
-import io.muster.codec.MalformedValueException;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.workflow.HistoryEntry;

@@ -1,6 +1,6 @@
 package io.muster.temporal;
 
-import io.muster.codec.MalformedValueException;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.workflow.internal.RecordedArguments;

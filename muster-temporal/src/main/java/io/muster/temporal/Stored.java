@@ -1,7 +1,7 @@
 package io.muster.temporal;
 
 import com.google.protobuf.ByteString;
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.HistoryEntry;

@@ -7,7 +7,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.codec.Codecs;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;

@@ -2,7 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.Problems;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import io.muster.service.Service;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.muster.cdi.Read;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.Write;
-import io.muster.codec.NotEncodableException;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.Rpc;
 import io.muster.service.workflow.HistoryEntry;

@@ -2,7 +2,7 @@ package io.muster.node.admin;
 
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
-import io.muster.codec.StateObject;
+import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.node.components.NodeComponents;

@@ -4,7 +4,7 @@ import io.muster.Administration;
 import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.apply.Envelope;
-import io.muster.codec.Excerpt;
+import io.muster.codec.view.Excerpt;
 import io.muster.log.LogStore;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.call.LockedSection;

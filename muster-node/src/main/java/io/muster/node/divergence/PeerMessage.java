@@ -1,8 +1,8 @@
 package io.muster.node.divergence;
 
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.raft.Payload;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.muster.node.divergence;
 
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.StateFindings;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,9 +1,9 @@
 package io.muster.node.membership;
 
 import io.muster.MemberChange;
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Membership;
 import io.muster.raft.Membership.Standing;

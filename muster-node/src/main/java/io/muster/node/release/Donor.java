@@ -1,6 +1,6 @@
 package io.muster.node.release;
 
-import io.muster.codec.Baseline;
+import io.muster.codec.state.Baseline;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;

@@ -2,8 +2,8 @@ package io.muster.node.release;
 
 import io.muster.RequestException;
 import io.muster.Requests;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.remote.ReplicaReads;
 import io.muster.node.resync.Resync;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.muster.node.release;
 import io.muster.Administration.ReleaseStatus;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;

@@ -2,8 +2,8 @@ package io.muster.node.remote;
 
 import io.muster.CallInterruptedException;
 import io.muster.Requests;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.call.LockedSection;
 import io.muster.node.client.ReadRouter;
 import io.muster.node.state.NoLocalStateException;

@@ -1,9 +1,9 @@
 package io.muster.node.resync;
 
 import io.muster.apply.Envelope;
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.snapshots.SnapshotTask;

@@ -2,8 +2,8 @@ package io.muster.node.resync;
 
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeLogger;

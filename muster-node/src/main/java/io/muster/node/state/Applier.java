@@ -2,7 +2,7 @@ package io.muster.node.state;
 
 import io.muster.apply.Applied;
 import io.muster.apply.WriteFailedException;
-import io.muster.codec.Losses;
+import io.muster.codec.type.Losses;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;

@@ -3,7 +3,7 @@ package io.muster.node.state;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.VoidDecision;
-import io.muster.codec.Baseline;
+import io.muster.codec.state.Baseline;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Entry;

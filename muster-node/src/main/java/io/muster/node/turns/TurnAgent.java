@@ -3,7 +3,7 @@ package io.muster.node.turns;
 import io.muster.ClusterStatus.Phase;
 import io.muster.Host;
 import io.muster.MusterException;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;

@@ -1,7 +1,7 @@
 package io.muster.node.voiding;
 
 import io.muster.ServiceException;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.GroupAccess;

@@ -1,8 +1,8 @@
 package io.muster.node.voiding;
 
 import io.muster.RequestException;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import java.util.concurrent.CompletableFuture;
 
 /**

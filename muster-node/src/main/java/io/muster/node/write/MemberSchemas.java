@@ -4,7 +4,7 @@ import io.muster.CommandId;
 import io.muster.MusterException;
 import io.muster.apply.Envelope;
 import io.muster.codec.CommandSchema;
-import io.muster.codec.MalformedValueException;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.MemberInfo;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.Packer;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import java.util.Arrays;

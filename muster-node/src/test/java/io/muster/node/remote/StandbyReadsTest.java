@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.Requests;
-import io.muster.codec.Packer;
+import io.muster.codec.msgpack.Packer;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import java.lang.reflect.InvocationHandler;

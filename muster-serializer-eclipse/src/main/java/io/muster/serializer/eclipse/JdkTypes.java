@@ -1,6 +1,6 @@
 package io.muster.serializer.eclipse;
 
-import io.muster.codec.ZonedTimes;
+import io.muster.codec.type.ZonedTimes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ObjectGraph;
 import io.muster.codec.Codecs;
-import io.muster.codec.ObjectState;
+import io.muster.codec.state.ObjectState;
 import io.muster.serializer.eclipse.Samples.Color;
 import io.muster.serializer.eclipse.Samples.Station;
 import io.muster.serializer.eclipse.Samples.Track;

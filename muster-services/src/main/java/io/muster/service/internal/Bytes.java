@@ -1,6 +1,6 @@
 package io.muster.service.internal;
 
-import io.muster.codec.DigestedBytes;
+import io.muster.codec.type.DigestedBytes;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

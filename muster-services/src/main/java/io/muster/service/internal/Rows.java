@@ -1,7 +1,7 @@
 package io.muster.service.internal;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import java.util.function.Consumer;
 
 /** Replicated rows that {@link Tables} saves, loads and digests. Most are a {@link Table}. */

@@ -1,8 +1,8 @@
 package io.muster.service.internal;
 
-import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;

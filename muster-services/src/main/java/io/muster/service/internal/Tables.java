@@ -1,7 +1,7 @@
 package io.muster.service.internal;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.StateWriter;
 import java.io.InputStream;
 import java.time.Instant;

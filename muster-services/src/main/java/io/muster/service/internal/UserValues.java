@@ -2,8 +2,8 @@ package io.muster.service.internal;
 
 import io.muster.CommandRejectedException;
 import io.muster.codec.Codecs;
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.NotEncodableException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@ package io.muster.service.mixed;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.apply.ReplicatedState;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.spi.CommandHandler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

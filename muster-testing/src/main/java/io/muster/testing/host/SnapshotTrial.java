@@ -3,7 +3,7 @@ package io.muster.testing.host;
 import io.muster.apply.ApplyLimits;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
-import io.muster.codec.Losses;
+import io.muster.codec.type.Losses;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;

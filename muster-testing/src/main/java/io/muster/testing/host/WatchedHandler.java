@@ -2,7 +2,7 @@ package io.muster.testing.host;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
-import io.muster.codec.StateObject;
+import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.raft.InvariantViolation;
 import io.muster.release.ApplicationCode;

@@ -1,12 +1,12 @@
 package io.muster.testing.combined;
 
 import io.muster.ApplyContext;
-import io.muster.codec.Baseline;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.LargeCapture;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.state.Baseline;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;

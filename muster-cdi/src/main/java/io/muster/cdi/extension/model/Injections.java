@@ -1,6 +1,6 @@
 package io.muster.cdi.extension.model;
 
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.Bean;

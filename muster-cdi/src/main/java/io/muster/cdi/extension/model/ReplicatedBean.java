@@ -1,6 +1,6 @@
 package io.muster.cdi.extension.model;
 
-import io.muster.codec.ObjectState;
+import io.muster.codec.state.ObjectState;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import java.lang.reflect.Method;
 import java.util.Arrays;

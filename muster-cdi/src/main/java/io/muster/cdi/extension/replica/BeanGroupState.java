@@ -2,12 +2,12 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.codec.LiveState;
-import io.muster.codec.Losses;
-import io.muster.codec.NotEncodableException;
-import io.muster.codec.ObjectState;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.state.LiveState;
+import io.muster.codec.state.ObjectState;
+import io.muster.codec.type.Losses;
 import io.muster.release.ApplicationCode;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package io.muster.cdi.extension.replica;
 
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.BeanManager;

@@ -2,7 +2,7 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.LargeMap;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.codec.StateField;
+import io.muster.codec.state.StateField;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Method;

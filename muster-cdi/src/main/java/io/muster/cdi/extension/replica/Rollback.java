@@ -1,9 +1,9 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.codec.LiveState;
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.state.LiveState;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,7 +17,7 @@ import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codec.Codecs;
-import io.muster.codec.ObjectState;
+import io.muster.codec.state.ObjectState;
 import io.muster.release.ReleaseKey;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;

@@ -2,7 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Injections;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.spi.Bean;

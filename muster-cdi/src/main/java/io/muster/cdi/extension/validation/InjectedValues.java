@@ -5,7 +5,7 @@ import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;

@@ -3,7 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.cdi.extension.validation.DataFlow.Entry;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import jakarta.annotation.PostConstruct;
 import jakarta.inject.Inject;
 import java.io.IOException;

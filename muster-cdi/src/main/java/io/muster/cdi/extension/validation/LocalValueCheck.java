@@ -12,7 +12,7 @@ import io.muster.cdi.extension.validation.DataFlow.Entry;
 import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import io.muster.release.ReleaseKey;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.spi.BeanContainer;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.CommandRejectedException;
 import io.muster.Outcome;
-import io.muster.codec.Packer;
+import io.muster.codec.msgpack.Packer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.muster.service.collection.internal;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import org.jspecify.annotations.Nullable;
 

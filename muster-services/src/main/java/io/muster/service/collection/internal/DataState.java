@@ -1,8 +1,8 @@
 package io.muster.service.collection.internal;
 
 import io.muster.ApplyContext;
-import io.muster.codec.Added;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.ServiceCodecs;

@@ -2,10 +2,10 @@ package io.muster.service.collection.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
-import io.muster.codec.Losses;
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeOutline;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.type.Losses;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.UserValues;

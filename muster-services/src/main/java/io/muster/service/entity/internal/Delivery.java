@@ -2,8 +2,8 @@ package io.muster.service.entity.internal;
 
 import io.muster.CommandRejectedException;
 import io.muster.MusterConfig;
-import io.muster.codec.JsonValues;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.view.JsonValues;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;

@@ -2,9 +2,9 @@ package io.muster.service.entity.internal;
 
 import io.muster.Consistency;
 import io.muster.ServiceException;
-import io.muster.codec.Excerpt;
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.view.Excerpt;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.internal.inbox.Address;

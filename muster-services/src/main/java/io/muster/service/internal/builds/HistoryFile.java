@@ -1,8 +1,8 @@
 package io.muster.service.internal.builds;
 
 import io.muster.MusterConfig;
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.log.AtomicFiles;
 import io.muster.log.FileDevice;
 import io.muster.service.internal.Driver;

@@ -1,8 +1,8 @@
 package io.muster.service.internal.builds;
 
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;

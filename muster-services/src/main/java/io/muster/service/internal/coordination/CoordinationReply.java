@@ -1,6 +1,6 @@
 package io.muster.service.internal.coordination;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 
 /** The replies of the group {@code muster-locks}. */
 public sealed interface CoordinationReply {

@@ -1,6 +1,6 @@
 package io.muster.service.internal.coordination;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 
 /** The commands that change leases and locks. */
 public sealed interface LockCommand extends CoordinationCommand {

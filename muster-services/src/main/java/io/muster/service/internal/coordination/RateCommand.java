@@ -1,6 +1,6 @@
 package io.muster.service.internal.coordination;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 
 /** The commands of rate limiters. */
 public sealed interface RateCommand extends CoordinationCommand {

@@ -1,6 +1,6 @@
 package io.muster.service.internal.coordination;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 
 /** The commands that change singletons and schedules. Times are milliseconds of log time. */
 public sealed interface TaskCommand extends CoordinationCommand {

@@ -1,7 +1,7 @@
 package io.muster.service.lock.internal;
 
 import io.muster.ApplyContext;
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;

@@ -2,9 +2,9 @@ package io.muster.service.management.internal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
-import io.muster.codec.JsonExport;
-import io.muster.codec.NotEncodableException;
-import io.muster.codec.StateObject;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.view.JsonExport;
+import io.muster.codec.view.StateObject;
 import io.muster.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;

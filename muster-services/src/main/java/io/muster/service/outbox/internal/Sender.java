@@ -5,7 +5,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
-import io.muster.codec.MalformedValueException;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.workflow.internal.Starts;
 import io.muster.service.workflow.internal.WorkflowClient;

@@ -1,6 +1,6 @@
 package io.muster.service.queue.internal;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.queue.QueueLimits;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import java.util.List;

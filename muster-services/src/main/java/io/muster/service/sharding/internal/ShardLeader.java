@@ -85,8 +85,8 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     }
 
     /**
-     * Returns the shard's command level, which only grows. A command or an {@link io.muster.codec.Added} component of a
-     * later level must not be written before the shard has reached that level.
+     * Returns the shard's command level, which only grows. A command or an {@code @Added} component
+     * of a later level must not be written before the shard has reached that level.
      */
     public int level() {
         return tenure.level();

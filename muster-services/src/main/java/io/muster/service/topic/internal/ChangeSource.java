@@ -4,7 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
 import io.muster.apply.ForwardingApplyContext;
-import io.muster.codec.StateObject;
+import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;

@@ -2,8 +2,8 @@ package io.muster.service.topic.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.TypeNames;

@@ -2,10 +2,10 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.ArgumentsCodec;
-import io.muster.codec.JsonValues;
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.type.TypeVariables;
+import io.muster.codec.view.JsonValues;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.platform.DeferredTypes;
 import io.muster.service.internal.Bytes;

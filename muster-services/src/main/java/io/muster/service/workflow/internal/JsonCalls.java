@@ -1,8 +1,8 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
-import io.muster.codec.JsonValues;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;

@@ -1,15 +1,15 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.codec.Added;
 import io.muster.codec.ArgumentsCodec;
-import io.muster.codec.CodecProblem;
 import io.muster.codec.Codecs;
 import io.muster.codec.FailureCodec;
-import io.muster.codec.JsonValues;
-import io.muster.codec.MalformedValueException;
-import io.muster.codec.NotEncodableException;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.type.Added;
+import io.muster.codec.type.CodecProblem;
+import io.muster.codec.type.TypeVariables;
+import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;

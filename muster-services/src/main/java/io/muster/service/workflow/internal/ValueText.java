@@ -1,7 +1,7 @@
 package io.muster.service.workflow.internal;
 
-import io.muster.codec.JsonValues;
-import io.muster.codec.UntypedJson;
+import io.muster.codec.view.JsonValues;
+import io.muster.codec.view.UntypedJson;
 import io.muster.json.Json;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowDetails;

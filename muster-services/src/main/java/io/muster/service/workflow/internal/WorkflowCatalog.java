@@ -1,7 +1,7 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.bytecode.CodeFingerprint;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.type.TypeVariables;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;

@@ -2,10 +2,10 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.bytecode.CodeFingerprint;
-import io.muster.codec.JsonValues;
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.TypeVariables;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.type.TypeVariables;
+import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;

@@ -1,7 +1,7 @@
 package io.muster.service.entity.internal.inbox;
 
-import io.muster.codec.Packer;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.service.entity.internal.inbox.Replies.Reply;
 import io.muster.service.internal.Bytes;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.muster.service.job.internal.schedule;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.workflow.internal.StoredStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

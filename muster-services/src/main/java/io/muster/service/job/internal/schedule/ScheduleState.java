@@ -1,6 +1,6 @@
 package io.muster.service.job.internal.schedule;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;

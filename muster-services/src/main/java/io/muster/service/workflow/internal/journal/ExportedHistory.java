@@ -1,7 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
-import io.muster.codec.MalformedValueException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.internal.Refusals;

@@ -1,10 +1,10 @@
 package io.muster.service.workflow.internal.journal.state;
 
-import io.muster.codec.Added;
-import io.muster.codec.NotEncodableException;
-import io.muster.codec.Packer;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.Unpacker;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
 import io.muster.service.internal.Rows;

@@ -1,6 +1,6 @@
 package io.muster.service.workflow.internal.journal.state;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.internal.Steps;

@@ -1,6 +1,6 @@
 package io.muster.service.workflow.internal.journal.state;
 
-import io.muster.codec.Added;
+import io.muster.codec.type.Added;
 import io.muster.service.workflow.internal.Fault;
 import java.util.ArrayList;
 import java.util.List;

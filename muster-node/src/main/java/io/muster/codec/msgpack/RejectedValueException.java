@@ -1,0 +1,17 @@
+package io.muster.codec.msgpack;
+
+import org.jspecify.annotations.Nullable;
+
+/** Thrown by a decoder that rejects a well-formed value, and knows whether another node might accept it. */
+public final class RejectedValueException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    /** See {@link MalformedValueException#isLocal}. */
+    final boolean local;
+
+    /** Creates an exception. {@code local} is true if a node with the same classes may accept the value. */
+    public RejectedValueException(String detail, @Nullable Throwable cause, boolean local) {
+        super(detail, cause);
+        this.local = local;
+    }
+}

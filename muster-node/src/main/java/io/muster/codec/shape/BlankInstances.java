@@ -1,0 +1,89 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.type.MemberAccess;
+import io.muster.config.JdkModules;
+import io.muster.platform.SerializationConstructors;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Creates instances of classes that have no constructor without parameters, so that decoding can set their fields. */
+public final class BlankInstances {
+    private BlankInstances() {}
+
+    /** Refuses a part of a state that this runtime could write to a snapshot, but might not restore from it. */
+    public static void requireModule(Shape<?> state) {
+        if (JdkModules.has(SerializationConstructors.MODULE)) {
+            return;
+        }
+        for (Shape<?> part : ShapeWalk.all(state)) {
+            Class<?> type = part instanceof RecordShape ? Subclasses.extensible(part) : null;
+            if (type != null) {
+                JdkModules.require(
+                        "the snapshot of " + type.getName() + ", which has no constructor without parameters,",
+                        SerializationConstructors.MODULE);
+            }
+        }
+    }
+
+    /**
+     * Returns a factory for a class whose constructor takes its builder, as Lombok's {@code @SuperBuilder} generates
+     * it. Returns null for any other class.
+     */
+    static MemberAccess.@Nullable Factory ofBuilder(Class<?> type) {
+        for (Constructor<?> constructor : type.getDeclaredConstructors()) {
+            Class<?>[] parameters = constructor.getParameterTypes();
+            Method builder = parameters.length == 1 ? builderMethod(type, parameters[0]) : null;
+            if (builder != null) {
+                MemberAccess.Factory make = MemberAccess.factory(constructor);
+                MemberAccess.Factory newBuilder = MemberAccess.factory(builder);
+                MemberAccess.Factory built = arguments -> make.make(newBuilder.make());
+                try {
+                    built.make();
+                    return built;
+                } catch (RuntimeException requiresValues) {
+                    return withoutConstructor(type);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Method builderMethod(Class<?> type, Class<?> builder) {
+        return Stream.of(type.getDeclaredMethods())
+                .filter(method -> Modifier.isStatic(method.getModifiers()) && method.getParameterCount() == 0)
+                .filter(method -> method.getReturnType() == builder && builder.getEnclosingClass() == type)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Returns a factory that runs no constructor of the class, as deserialization does. Returns null if the class has a
+     * transient field, which would stay uninitialized, or if the runtime lacks the module {@code jdk.unsupported}.
+     */
+    static MemberAccess.@Nullable Factory withoutConstructor(Class<?> type) {
+        for (Class<?> at = type; at != null; at = at.getSuperclass()) {
+            for (Field field : at.getDeclaredFields()) {
+                if (Modifier.isTransient(field.getModifiers()) && !Modifier.isStatic(field.getModifiers())) {
+                    return null;
+                }
+            }
+        }
+        Constructor<?> blank;
+        try {
+            blank = SerializationConstructors.of(type, Object.class.getConstructor());
+        } catch (ReflectiveOperationException e) {
+            return null;
+        }
+        return arguments -> {
+            try {
+                return blank.newInstance();
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot instantiate " + type.getName(), e);
+            }
+        };
+    }
+}

@@ -1,0 +1,147 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Containers;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes a collection as an array of its elements. */
+public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Object>> kind, Shape<Object> inner)
+        implements Shape<Collection<Object>> {
+
+    @Override
+    public void write(Packer out, Collection<Object> value) {
+        write(out, value, null);
+    }
+
+    @Override
+    public void put(Packer out, @Nullable Collection<Object> value, @Nullable Object initial) {
+        if (value == null) {
+            out.nil();
+        } else {
+            write(out, value, initial);
+        }
+    }
+
+    private void write(Packer out, Collection<Object> value, @Nullable Object initial) {
+        CollectionForms.begin(out, value, initial, declared, kind);
+        int count = value.size();
+        out.array(count);
+        if (Tracker.canWait(out, count) && inner.isPlain()) {
+            Collection<Object> held = Arrays.asList(value.toArray());
+            out.later(rest -> write(rest, held, count));
+        } else if (count > 0) {
+            write(out, value, count);
+        }
+        out.end();
+    }
+
+    private void write(Packer out, Collection<Object> value, int count) {
+        int written = 0;
+        ElementPrefetcher elements =
+                new ElementPrefetcher(count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
+        for (Object element : value) {
+            if (elements.add(element)) {
+                written += write(out, elements);
+            }
+        }
+        written += write(out, elements);
+        if (written != count) {
+            throw new NotEncodableException("", "a collection that changes while it is encoded", "Pass a copy");
+        }
+        elements.sort(out);
+    }
+
+    private int write(Packer out, ElementPrefetcher elements) {
+        int count = elements.fetch(out);
+        for (int i = 0; i < count; i++) {
+            Object element = elements.at(i);
+            if (element == null && !kind.nullKeys()) {
+                throw Containers.nullInside();
+            }
+            elements.begin(out);
+            Tracker.write(out, inner, element, null);
+        }
+        return count;
+    }
+
+    @Override
+    public Collection<Object> read(Unpacker in) {
+        Collection<Object> asked = CollectionForms.collection(in, declared, inner);
+        return fill(
+                in,
+                NoteReader.wantsContent(in)
+                        ? new ArrayList<>()
+                        : asked == null ? kind.make().apply(null) : asked);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the field is declared as a collection of such elements
+    public @Nullable Collection<Object> refill(Unpacker in, @Nullable Object initial) {
+        if (in.nil()) {
+            return null;
+        }
+        Collection<Object> asked = CollectionForms.collection(in, declared, inner);
+        if (asked != null) {
+            return fill(in, asked);
+        }
+        if (initial instanceof Collection<?> view && ContainerForms.isView(view)) {
+            // Its map is restored as another field.
+            in.skip();
+            return (Collection<Object>) view;
+        }
+        if (initial instanceof Collection<?> there && Containers.tryClear(there, there::clear)) {
+            return fill(in, (Collection<Object>) there);
+        }
+        return fill(in, kind.make().apply(Containers.comparator(initial)));
+    }
+
+    /** Returns true even if {@code kept} is unmodifiable, because it is then a constant or a view of another field. */
+    @Override
+    public boolean move(Collection<Object> value, Collection<Object> kept) {
+        ContainerForms.replaceContent(kept, value, 0);
+        return true;
+    }
+
+    @SuppressWarnings("NullAway") // the target was made for elements of this type, null among them if it allows null
+    private Collection<Object> fill(Unpacker in, Collection<Object> target) {
+        int count = in.array();
+        boolean hasClassKeys = target instanceof Set && Singletons.canOccurIn(inner);
+        List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
+        for (int i = 0; i < count; i++) {
+            Object element = NoteReader.next(in, inner, null);
+            target.add(hasClassKeys ? Singletons.distinctKey(element, (Set<Object>) target) : element);
+            if (read != null) {
+                read.add(element);
+            }
+        }
+        if (read != null && !SortOrders.sameSequence(read, target)) {
+            in.noteReordered();
+        }
+        in.end();
+        return target;
+    }
+
+    @Override
+    public long digest(Collection<Object> value, int depth) {
+        int below = Digests.below(depth);
+        long sum = value.size();
+        for (Object element : value) {
+            long digest = inner.fold(element, below);
+            sum = kind.ordered() ? Digests.then(sum, digest) : sum + Digests.mix(digest);
+        }
+        return Digests.mix(sum);
+    }
+
+    @Override
+    public Collection<Object> missing() {
+        return kind.make().apply(null);
+    }
+}

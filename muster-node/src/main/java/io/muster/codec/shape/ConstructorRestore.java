@@ -1,0 +1,166 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.type.Containers;
+import io.muster.codec.type.HashTables;
+import io.muster.codec.type.MemberAccess;
+import io.muster.codec.type.Wrappers;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restores a stored object of a state through the constructor that takes its members. That constructor was written for
+ * the arguments of the application, and now receives what it has made of them. Thread-safe.
+ */
+@SuppressWarnings("ReferenceEquality") // identity is what a restore must keep
+final class ConstructorRestore {
+    private final Class<?> type;
+    private final Members members;
+    private final MemberAccess.Factory factory;
+    private final List<Field> fields;
+
+    /** Creates an instance. {@code fields} has the field of each member, or is empty if they cannot be assigned. */
+    ConstructorRestore(Class<?> type, Members members, MemberAccess.Factory factory, List<Field> fields) {
+        this.type = type;
+        this.members = members;
+        this.factory = factory;
+        this.fields = fields;
+    }
+
+    /**
+     * Creates the object.
+     *
+     * @param stored tells which members the snapshot has
+     * @param assigns whether the stored values replace those that the constructor has derived from them
+     * @throws RuntimeException what the constructor throws, if there is no other way to the object
+     */
+    Object make(NoteReader notes, @Nullable Object[] values, boolean[] stored, boolean assigns) {
+        Object made;
+        try {
+            made = construct(values);
+        } catch (RuntimeException e) {
+            // A write may have brought the object into a state in which it cannot be constructed.
+            MemberAccess.Factory blank =
+                    type.isRecord() || !all(stored) ? null : BlankInstances.withoutConstructor(type);
+            if (blank == null) {
+                throw e;
+            }
+            return members.set(blank.make(), values);
+        }
+        for (int i = 0; assigns && i < fields.size(); i++) {
+            Members.Member member = members.member(i);
+            MemberAccess.Setter setter = member.setter();
+            if (setter != null && stored[i] && !keeps(notes, i, member.getter().get(made), values[i])) {
+                setter.set(made, values[i]);
+            }
+        }
+        return made;
+    }
+
+    private static boolean all(boolean[] stored) {
+        for (boolean each : stored) {
+            if (!each) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Object construct(@Nullable Object[] values) {
+        try {
+            return factory.make(values);
+        } catch (RuntimeException e) {
+            // A constructor may sort or filter a collection before it makes it unmodifiable.
+            @Nullable Object[] copies = new @Nullable Object[values.length];
+            boolean copied = false;
+            for (int i = 0; i < values.length; i++) {
+                copies[i] = modifiable(members.member(i).shape(), values[i]);
+                copied |= copies[i] != values[i];
+            }
+            if (!copied) {
+                throw e;
+            }
+            return factory.make(copies);
+        }
+    }
+
+    /** Returns a value in which all directly nested collections and maps are modifiable. */
+    @SuppressWarnings("NullAway") // a copy is of the kind that decoding makes for these elements
+    private static @Nullable Object modifiable(Shape<?> shape, @Nullable Object value) {
+        boolean fixed = value != null && (ContainerForms.isFixed(value) || Wrappers.isWrapper(value));
+        if (shape instanceof CollectionShape of
+                && value instanceof Collection<?> elements
+                && (fixed || Shape.isContainer(of.inner()))) {
+            Collection<Object> copy = of.kind().make().apply(Containers.comparator(value));
+            elements.forEach(element -> copy.add(modifiable(of.inner(), element)));
+            return copy;
+        }
+        if (shape instanceof MapShape of
+                && value instanceof Map<?, ?> entries
+                && (fixed || Shape.isContainer(of.inner()))) {
+            Map<Object, Object> copy = of.kind().make().apply(Containers.comparator(value));
+            entries.forEach((key, each) -> copy.put(key, modifiable(of.inner(), each)));
+            return copy;
+        }
+        return value;
+    }
+
+    /**
+     * Returns whether the constructor's own collection or map can stand for the decoded one, and gives it that content.
+     * It is preferred, because it may be sorted, and a transient field may refer to it.
+     */
+    private boolean keeps(NoteReader notes, int member, @Nullable Object own, @Nullable Object decoded) {
+        if (own == decoded) {
+            return true;
+        }
+        if (own == null
+                || decoded == null
+                || !Shape.isContainer(members.member(member).shape())
+                || !(decoded instanceof Collection || decoded instanceof Map)) {
+            return false;
+        }
+        Wrappers.Unwrapped made = notes.unwrap(own);
+        Wrappers.Unwrapped read = notes.unwrap(decoded);
+        if (notes.isShared(read.target())) {
+            return false;
+        }
+        String form = ContainerForms.of(made.target());
+        boolean alike =
+                made.names().equals(read.names()) && (form == null || form.equals(ContainerForms.of(read.target())));
+        if (!alike) {
+            // The releases without notes have recorded neither wrappers nor immutability.
+            boolean synchronizes = !made.names().isEmpty() && !made.readOnly();
+            return !notes.hasNotes()
+                    && (synchronizes || Modifier.isFinal(fields.get(member).getModifiers()))
+                    && own.equals(decoded);
+        }
+        if (form == null) {
+            // It may be a view of the decoded one, and must then not be cleared.
+            return sameSequence(own, decoded);
+        }
+        int capacity = HashTables.capacity(read.target());
+        return (sameSequence(own, decoded) && HashTables.capacity(made.target()) == capacity)
+                || refills(made.target(), read.target(), capacity);
+    }
+
+    private static boolean refills(Object target, Object content, int capacity) {
+        return target != content
+                && ContainerForms.replaceContent(target, content, capacity)
+                && (capacity == 0 || !HashTables.isHashTable(target) || HashTables.capacity(target) == capacity);
+    }
+
+    private static boolean sameSequence(Object one, Object other) {
+        return sequence(one).equals(sequence(other));
+    }
+
+    private static List<?> sequence(Object container) {
+        return new ArrayList<>(
+                container instanceof Map<?, ?> map
+                        ? map.entrySet()
+                        : container instanceof Collection<?> elements ? elements : List.of(container));
+    }
+}

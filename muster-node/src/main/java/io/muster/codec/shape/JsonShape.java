@@ -1,0 +1,211 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OrderPolicy;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.RejectedValueException;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Losses;
+import io.muster.codec.type.Masks;
+import io.muster.codec.type.Resolved;
+import io.muster.json.JsonText;
+import io.muster.spi.JsonBinding;
+import java.lang.reflect.Type;
+import java.math.BigDecimal;
+import java.time.zone.ZoneRulesException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a value as the tree of its JSON text; see {@link JsonLikeShape}. A node without the class can read that tree.
+ *
+ * <p>Commands and results have their members sorted by name, so that equal values give equal bytes. Snapshots and
+ * copies keep the order, which later writes may depend on.
+ */
+public record JsonShape(Type type, JsonBinding binding, JsonMembers members) implements Shape<Object> {
+    private static final int DETAIL_MAX = 300;
+    private static final int CAUSES_MAX = 16;
+    private static final Pattern EXPONENT = Pattern.compile("\\dE\\d");
+
+    /** Returns the JSON tree of a value. */
+    public @Nullable Object tree(Object value) {
+        try {
+            String json = binding.write(value, type);
+            Object tree = JsonText.parseKeepingDoubles(json);
+            return EXPONENT.matcher(json).find() ? withIntegers(tree, JsonPosition.of(members, type)) : tree;
+        } catch (Exception e) {
+            throw refusal("cannot be written as JSON", e, "");
+        }
+    }
+
+    /**
+     * Converts a JSON tree to an object of this codec's type. Throws {@link IllegalArgumentException} if the JSON
+     * library rejects the tree.
+     */
+    public Object value(@Nullable Object tree) {
+        try {
+            return Objects.requireNonNull(binding.read(JsonText.write(tree), type), "null");
+        } catch (Exception e) {
+            // The messages of JSON libraries quote values.
+            boolean open = members.sensitive().isEmpty();
+            String detail = open
+                    ? e.toString().lines().findFirst().orElse("")
+                    : e.getClass().getName();
+            // A JSON library judges by the classes alone, apart from the zones that it looks up.
+            throw new RejectedValueException(
+                    detail.substring(0, Math.min(detail.length(), DETAIL_MAX)), open ? e : null, lacksZone(e));
+        }
+    }
+
+    /** Returns the descriptions of the sensitive JSON members; see {@link Masks}. */
+    public Set<String> sensitiveMembers() {
+        return members.sensitive();
+    }
+
+    private static boolean lacksZone(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(ZoneRulesException.class::isInstance);
+    }
+
+    private NotEncodableException refusal(String what, Exception cause, String detail) {
+        return new NotEncodableException(
+                "",
+                "a " + Resolved.print(type) + " that " + what + detail,
+                "Adapt the class to the JSON library, or register a JsonBinding",
+                members.sensitive().isEmpty() ? cause : null);
+    }
+
+    @Override
+    public void write(Packer out, Object value) {
+        Object tree = tree(value);
+        if (out.usesFormerJson()) {
+            // Where no type is known, all members are sorted, and so is each array that has the name of a set.
+            Object reparsed = JsonText.parse(JsonText.write(tree), LinkedHashMap::new);
+            tree = canonical(reparsed, new JsonPosition(members, null, List.of()), members.isSet(), false);
+        } else if (out.sorts()) {
+            tree = canonical(tree, false);
+        }
+        if (out.sorts() && out.sortOrders() == OrderPolicy.REFUSE) {
+            // The caller must learn now that no node could decode the value.
+            try {
+                value(tree);
+            } catch (IllegalArgumentException e) {
+                throw refusal("cannot be read from its own JSON", e, " (" + e.getMessage() + ")");
+            }
+        }
+        if (tree == null) {
+            JsonLikeShape.writeNull(out);
+        } else {
+            JsonLikeShape.INSTANCE.write(out, tree);
+        }
+    }
+
+    @Override
+    public Object read(Unpacker in) {
+        Object stored = JsonLikeShape.readsNull(in) ? null : JsonLikeShape.INSTANCE.read(in);
+        Object value = value(stored);
+        Losses losses = Losses.current();
+        if (losses != null && losses.inspectsJson()) {
+            reportIgnored(canonical(stored, false), canonical(tree(value), false));
+        }
+        return value;
+    }
+
+    /** Reports the non-empty properties of a stored tree that the tree of its decoded value lacks. */
+    private void reportIgnored(@Nullable Object stored, @Nullable Object kept) {
+        if (stored instanceof Map<?, ?> before && kept instanceof Map<?, ?> after) {
+            before.forEach((name, value) -> {
+                if (after.containsKey(name)) {
+                    reportIgnored(value, after.get(name));
+                } else if (!isEmpty(value)) {
+                    members.reportIgnored(String.valueOf(name));
+                }
+            });
+        } else if (stored instanceof List<?> before && kept instanceof List<?> after) {
+            for (int i = 0; i < Math.min(before.size(), after.size()); i++) {
+                reportIgnored(before.get(i), after.get(i));
+            }
+        }
+    }
+
+    private static boolean isEmpty(@Nullable Object tree) {
+        return switch (tree) {
+            case null -> true;
+            case Number number -> number.doubleValue() == 0;
+            default -> List.of(false, "", List.of(), Map.of()).contains(tree);
+        };
+    }
+
+    @Override
+    public long digest(Object value, int depth) {
+        return Digests.of(JsonText.write(canonical(tree(value), true)));
+    }
+
+    private @Nullable Object canonical(@Nullable Object tree, boolean forDigest) {
+        return canonical(tree, JsonPosition.of(members, type), members.isSet(), forDigest);
+    }
+
+    /**
+     * Returns a copy of a JSON tree in which the members of objects and the elements of sets are sorted, unless their
+     * declared type has an order.
+     *
+     * @param setName whether the tree has the name of a set field; only such sets have always been sorted
+     * @param forDigest whether to sort as earlier releases did, and to strip the trailing zeros that a JSON library may
+     *     drop from numbers
+     */
+    private @Nullable Object canonical(
+            @Nullable Object tree, JsonPosition position, boolean setName, boolean forDigest) {
+        if (tree instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> copy =
+                    position.ordersMembers() && !forDigest ? new LinkedHashMap<>() : new TreeMap<>();
+            map.forEach((key, value) -> {
+                String name = String.valueOf(key);
+                JsonPosition inner = value instanceof Map || value instanceof List ? position.member(name) : position;
+                copy.put(name, canonical(value, inner, members.holdsSet(name), forDigest));
+            });
+            return new LinkedHashMap<>(copy);
+        }
+        if (tree instanceof List<?> list) {
+            List<@Nullable Object> elements = new ArrayList<>();
+            JsonPosition inner = position.element();
+            list.forEach(element -> elements.add(canonical(element, inner, false, forDigest)));
+            if (setName && (forDigest || position.mayBeSet())) {
+                elements.sort(Comparator.comparing(JsonText::write));
+            }
+            return elements;
+        }
+        return forDigest && tree instanceof Number number
+                ? new BigDecimal(number.toString()).stripTrailingZeros()
+                : tree;
+    }
+
+    /** Replaces whole doubles by integers where the declared type restores them, which is the released encoding. */
+    private static @Nullable Object withIntegers(@Nullable Object tree, JsonPosition position) {
+        if (position.isUntyped()) {
+            return tree;
+        }
+        if (tree instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> copy = new LinkedHashMap<>();
+            map.forEach((key, value) ->
+                    copy.put(String.valueOf(key), withIntegers(value, position.member(String.valueOf(key)))));
+            return copy;
+        }
+        if (tree instanceof List<?> list) {
+            List<@Nullable Object> copy = new ArrayList<>();
+            list.forEach(element -> copy.add(withIntegers(element, position.element())));
+            return copy;
+        }
+        return tree instanceof Double whole && whole != 0 ? JsonText.parse(whole.toString(), LinkedHashMap::new) : tree;
+    }
+}

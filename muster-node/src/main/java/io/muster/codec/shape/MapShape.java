@@ -1,0 +1,163 @@
+package io.muster.codec.shape;
+
+import io.muster.LargeMap;
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Containers;
+import io.muster.codec.type.Pairs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes a map as a MessagePack map, with keys of any type. */
+public record MapShape(
+        Class<?> declared, Containers.Kind<Map<Object, Object>> kind, Shape<Object> key, Shape<Object> inner)
+        implements Shape<Map<Object, Object>> {
+
+    @Override
+    public void write(Packer out, Map<Object, Object> value) {
+        write(out, value, null);
+    }
+
+    @Override
+    public void put(Packer out, @Nullable Map<Object, Object> value, @Nullable Object initial) {
+        if (value == null) {
+            out.nil();
+        } else {
+            write(out, value, initial);
+        }
+    }
+
+    private void write(Packer out, Map<Object, Object> value, @Nullable Object initial) {
+        CollectionForms.begin(out, value, initial, declared, kind);
+        int count = value.size();
+        out.map(count);
+        if (Tracker.canWait(out, count) && key.isPlain() && inner.isPlain()) {
+            Map<Object, Object> held = freeze(value);
+            out.later(rest -> write(rest, held, count));
+        } else if (count > 0) {
+            write(out, value, count);
+        }
+        out.end();
+    }
+
+    /** Returns a view of the entries that a map has now, which another thread may iterate. */
+    public static Map<Object, Object> freeze(Map<Object, Object> map) {
+        return map instanceof LargeMap<Object, Object> large ? large.freeze() : Pairs.of(map);
+    }
+
+    /** Writes a map without its class. */
+    public void writeEntries(Packer out, Map<Object, Object> value) {
+        out.map(value.size());
+        write(out, value, value.size());
+        out.end();
+    }
+
+    private void write(Packer out, Map<Object, Object> value, int count) {
+        int written = 0;
+        ElementPrefetcher elements =
+                new ElementPrefetcher(2L * count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
+        for (Map.Entry<Object, Object> entry : value.entrySet()) {
+            elements.add(entry.getKey());
+            if (elements.add(entry.getValue())) {
+                written += write(out, elements);
+            }
+        }
+        written += write(out, elements);
+        if (written != count) {
+            throw new NotEncodableException("", "a map that changes while it is encoded", "Pass a copy");
+        }
+        elements.sort(out);
+    }
+
+    private int write(Packer out, ElementPrefetcher elements) {
+        int count = elements.fetch(out);
+        for (int i = 0; i < count; i += 2) {
+            Object entryKey = elements.at(i);
+            Object entryValue = elements.at(i + 1);
+            if ((!kind.nullKeys() && entryKey == null) || (!kind.nullValues() && entryValue == null)) {
+                throw Containers.nullInside();
+            }
+            elements.begin(out);
+            Tracker.write(out, key, entryKey, null);
+            Tracker.write(out, inner, entryValue, null);
+        }
+        return count / 2;
+    }
+
+    @Override
+    public Map<Object, Object> read(Unpacker in) {
+        Map<Object, Object> asked = CollectionForms.map(in, declared, key);
+        return fill(
+                in,
+                NoteReader.wantsContent(in)
+                        ? new DecodedEntries()
+                        : asked == null ? kind.make().apply(null) : asked);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the field is declared as a map of such keys and values
+    public @Nullable Map<Object, Object> refill(Unpacker in, @Nullable Object initial) {
+        if (in.nil()) {
+            return null;
+        }
+        Map<Object, Object> asked = CollectionForms.map(in, declared, key);
+        if (asked != null) {
+            return fill(in, asked);
+        }
+        if (initial instanceof Map<?, ?> there && Containers.tryClear(there, there::clear)) {
+            return fill(in, (Map<Object, Object>) there);
+        }
+        return fill(in, kind.make().apply(Containers.comparator(initial)));
+    }
+
+    /** Returns true even if {@code kept} is unmodifiable, because it is then a constant or a view of another field. */
+    @Override
+    public boolean move(Map<Object, Object> value, Map<Object, Object> kept) {
+        ContainerForms.replaceContent(kept, value, 0);
+        return true;
+    }
+
+    @SuppressWarnings("NullAway") // the target was made for keys and values of these types
+    private Map<Object, Object> fill(Unpacker in, Map<Object, Object> target) {
+        int count = in.map();
+        boolean hasClassKeys = Singletons.canOccurIn(key);
+        List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
+        for (int i = 0; i < count; i++) {
+            Object entryKey = NoteReader.next(in, key, null);
+            target.put(
+                    hasClassKeys ? Singletons.distinctKey(entryKey, target.keySet()) : entryKey,
+                    NoteReader.next(in, inner, null));
+            if (read != null) {
+                read.add(entryKey);
+            }
+        }
+        if (read != null && !SortOrders.sameSequence(read, target.keySet())) {
+            in.noteReordered();
+        }
+        in.end();
+        return target;
+    }
+
+    @Override
+    public long digest(Map<Object, Object> value, int depth) {
+        int below = Digests.below(depth);
+        long sum = value.size();
+        if (sum == 0) {
+            return Digests.mix(0);
+        }
+        for (Map.Entry<Object, Object> entry : value.entrySet()) {
+            long digest = Digests.then(key.fold(entry.getKey(), below), inner.fold(entry.getValue(), below));
+            sum = kind.ordered() ? Digests.then(sum, digest) : sum + Digests.mix(digest);
+        }
+        return Digests.mix(sum);
+    }
+
+    @Override
+    public Map<Object, Object> missing() {
+        return kind.make().apply(null);
+    }
+}

@@ -1,0 +1,378 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Added;
+import io.muster.codec.type.MemberAccess;
+import io.muster.codec.type.RemovedMembers;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the named members of a record, class or exception as a map, and decodes them by name. */
+public final class Members {
+    private static final Shape<?> LONG = Objects.requireNonNull(Scalars.of(long.class));
+
+    /** Stands for a decoded null until all members have been read. */
+    private static final Object NULL = new Object();
+
+    private final String owner;
+    private final Member[] list;
+    private final Map<String, Integer> indexes = new HashMap<>();
+
+    /**
+     * Decides how decoding treats stored fields that the class no longer has. If null, they are skipped silently, as
+     * they are for exception classes.
+     */
+    private final @Nullable RemovedMembers removed;
+
+    /**
+     * A bit for each field that was added after a release, as marked by {@link Added}. Such a field is not
+     * encoded while it has its default value.
+     */
+    private final long added;
+
+    /** The getters of the members that are encoded as a {@code long}, which most rows have many of; else null. */
+    private final MemberAccess.@Nullable LongGetter[] numbers;
+
+    /**
+     * A field or record component, with its names, its accessors and the encoder of its type.
+     *
+     * @param field reads the collection or map of a record component without its accessor; null for other members
+     */
+    public record Member(
+            StoredNames names,
+            Packed packed,
+            MemberAccess.Getter getter,
+            MemberAccess.@Nullable Setter setter,
+            Shape<Object> shape,
+            boolean sensitive,
+            MemberAccess.@Nullable Getter field) {
+        /** Creates a member. {@code setter} is null if only a constructor can set it. */
+        public Member(
+                StoredNames names,
+                MemberAccess.Getter getter,
+                MemberAccess.@Nullable Setter setter,
+                Shape<Object> shape) {
+            this(
+                    names,
+                    new Packed(Members.packed(names.stored()), Digests.of(names.stored())),
+                    getter,
+                    setter,
+                    shape,
+                    false,
+                    null);
+        }
+
+        Member sensitiveIf(boolean annotated) {
+            return new Member(names, packed, getter, setter, shape, annotated, field);
+        }
+
+        Member withField(MemberAccess.@Nullable Getter direct) {
+            return new Member(names, packed, getter, setter, shape, sensitive, direct);
+        }
+
+        /** Returns the name in the source code. */
+        public String name() {
+            return names.current();
+        }
+    }
+
+    /** The precomputed MessagePack bytes and hash of a field's name. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Packed(byte[] bytes, long digest) {}
+
+    /** Creates the members of a class. {@code removed} handles stored members that the class lacks. */
+    public Members(String owner, List<Member> members, @Nullable RemovedMembers removed) {
+        this(owner, members, removed, new BitSet());
+    }
+
+    Members(String owner, List<Member> members, @Nullable RemovedMembers removed, BitSet added) {
+
+        this.owner = owner;
+        this.removed = removed;
+        this.list = members.toArray(Member[]::new);
+        if (added.length() > Long.SIZE) {
+            throw new IllegalArgumentException(owner + " has an added component after the 64th: use a nested record");
+        }
+        this.added = added.isEmpty() ? 0 : added.toLongArray()[0];
+        this.numbers = new MemberAccess.@Nullable LongGetter[list.length];
+        for (int i = 0; i < list.length; i++) {
+
+            if (LONG.equals(list[i].shape()) && list[i].getter() instanceof MemberAccess.LongGetter number) {
+                numbers[i] = number;
+            }
+            for (String name : list[i].names().accepted()) {
+                indexes.put(name, i);
+            }
+        }
+    }
+
+    static byte[] packed(String name) {
+        Packer out = new Packer();
+        out.string(name);
+        return out.toByteArray();
+    }
+
+    /** Returns the name of the class, as messages and masks give it. */
+    public String owner() {
+        return owner;
+    }
+
+    /** Returns the names of the members that were removed on purpose. */
+    public Set<String> dropped() {
+        return removed == null ? Set.of() : removed.dropped();
+    }
+
+    /** Returns the names under which the members are encoded. */
+    public List<String> storedNames() {
+        return Stream.of(list).map(member -> member.names().stored()).toList();
+    }
+
+    /** Returns the names of the members in the source code. */
+    public List<String> currentNames() {
+        return Stream.of(list).map(Member::name).toList();
+    }
+
+    /** Returns the number of members. */
+    public int count() {
+        return list.length;
+    }
+
+    /** Returns the member at a position in the order of encoding. */
+    public Member member(int index) {
+        return list[index];
+    }
+
+    /**
+     * Encodes the fields or record components of {@code target} as a map from name to value.
+     *
+     * @param initial a newly constructed instance, or null; it tells the encoder which collections the constructor will
+     *     create during decoding
+     */
+    public void write(Packer out, Object target, @Nullable Object initial) {
+        long omitted = omitted(target);
+        out.map(list.length - Long.bitCount(omitted));
+        Tracker tracker = Tracker.of(out);
+        for (int i = 0; i < list.length; i++) {
+            if (has(omitted, i)) {
+                continue;
+            }
+            Member member = list[i];
+            out.raw(member.packed().bytes());
+            try {
+                MemberAccess.LongGetter number = numbers[i];
+                if (number != null && tracker == null) {
+                    out.integer(number.unboxed(target));
+                    continue;
+                }
+                Object value = member.getter().get(target);
+
+                Object there = initial == null ? null : member.getter().get(initial);
+                MemberAccess.Getter field = member.field();
+                if (tracker != null && field != null && value != null) {
+                    tracker.behindAccessor(field.get(target));
+                }
+                Tracker.write(out, member.shape(), value, there);
+            } catch (NotEncodableException e) {
+                throw e.within(owner + "." + member.name());
+            }
+        }
+        out.end();
+    }
+
+    /** Returns a bit for each member that is not encoded. */
+    private long omitted(Object target) {
+        long omitted = 0;
+        for (long left = added; left != 0; left &= left - 1) {
+            if (isDefault(Long.numberOfTrailingZeros(left), target)) {
+                omitted |= Long.lowestOneBit(left);
+            }
+        }
+        return omitted;
+    }
+
+    private static boolean has(long bits, int index) {
+        return index < Long.SIZE && (bits & (1L << index)) != 0;
+    }
+
+    private boolean isDefault(int index, Object target) {
+        MemberAccess.LongGetter number = numbers[index];
+        return number != null
+                ? number.unboxed(target) == 0
+                : isDefault(list[index], list[index].getter().get(target));
+    }
+
+    private static boolean isDefault(Member member, @Nullable Object value) {
+        Object missing = member.shape().missing();
+        return missing == null ? value == null : Objects.equals(value, missing);
+    }
+
+    /**
+     * Returns a hash of the field names and values of {@code target}. It ignores the order of the fields, which may
+     * differ between JVMs and versions.
+     */
+    public long digest(Object target, int depth) {
+        int below = Digests.below(depth);
+        long sum = 0;
+        for (int i = 0; i < list.length; i++) {
+            Member member = list[i];
+            MemberAccess.LongGetter number = numbers[i];
+            if (number != null) {
+                long value = number.unboxed(target);
+                sum += value == 0 && has(added, i)
+                        ? 0
+                        : 1 + Digests.then(member.packed().digest(), Digests.mix(value));
+                continue;
+            }
+            Object value = member.getter().get(target);
+            if (!has(added, i) || !isDefault(member, value)) {
+                sum += 1 + Digests.then(member.packed().digest(), member.shape().fold(value, below));
+            }
+        }
+        return Digests.mix(sum);
+    }
+
+    /** Returns whether the values of all members are {@linkplain Shape#isPlain() plain}. */
+    public boolean arePlain() {
+        for (Member member : list) {
+            if (!member.shape().isPlain()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    boolean arePlain(Set<Shape<?>> seen) {
+        return Stream.of(list).allMatch(member -> member.shape().isPlain(seen));
+    }
+
+    /** Assigns decoded values to the members that have setters, and returns {@code target}. */
+    Object set(Object target, @Nullable Object[] values) {
+        for (int i = 0; i < values.length; i++) {
+            MemberAccess.Setter setter = list[i].setter();
+            if (setter != null) {
+                setter.set(target, values[i]);
+            }
+        }
+        return target;
+    }
+
+    boolean immutable(Set<Shape<?>> seen) {
+        for (Member member : list) {
+            if (!member.shape().immutable(seen)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Decodes the field values of an object. Stored fields that the class no longer has are passed to {@link
+     * RemovedMembers}, which may reject them.
+     *
+     * @param initial a newly constructed instance whose collections are refilled, or null
+     * @return one value per field; a field missing from the data takes its value from {@code initial}, or else is zero,
+     *     null or empty
+     */
+    public @Nullable Object[] read(Unpacker in, @Nullable Object initial) {
+        return read(in, initial, null);
+    }
+
+    /** Does the same, and marks in {@code seen}, unless it is null, the members that the data has. */
+    @Nullable
+    Object[] read(Unpacker in, @Nullable Object initial, boolean @Nullable [] seen) {
+        @Nullable Object[] values = new @Nullable Object[list.length];
+        int pairs = in.map();
+        List<String> unknown = null;
+        int next = 0;
+        for (int i = 0; i < pairs; i++) {
+            int expected = skipName(in, next);
+            String name = expected < 0 ? in.string() : null;
+            int index = name == null ? expected : indexes.getOrDefault(name, -1);
+            if (index < 0) {
+                if (removed != null && name != null) {
+                    unknown = unknown == null ? new ArrayList<>() : unknown;
+                    removed.collect(name, unknown);
+                    removed.skip(in, name);
+                } else {
+                    in.skip();
+                }
+            } else if (values[index] != null) {
+                throw in.malformed(owner + "." + list[index].name() + " occurs twice");
+            } else {
+                Member member = list[index];
+                next = index + 1;
+                Object present = initial == null ? null : member.getter().get(initial);
+                try {
+                    values[index] = Objects.requireNonNullElse(NoteReader.next(in, member.shape(), present), NULL);
+                } catch (MalformedValueException e) {
+                    throw e.within(owner + "." + member.name());
+                }
+            }
+        }
+        in.end();
+        if (removed != null && unknown != null) {
+            removed.check(in, unknown, unseen(values));
+        }
+        for (int i = 0; i < list.length; i++) {
+            if (seen != null) {
+                seen[i] = values[i] != null;
+            }
+            if (values[i] == NULL) {
+                values[i] = null;
+            } else if (values[i] == null) {
+                values[i] = initial == null
+                        ? list[i].shape().missing()
+                        : list[i].getter().get(initial);
+            }
+        }
+        return values;
+    }
+
+    /**
+     * Consumes the name of the member at an index, or of a later one if those before it may be omitted. The members are
+     * usually in this order, and comparing bytes avoids decoding the name.
+     *
+     * @return the index of that member, or -1 if nothing was consumed
+     */
+    private int skipName(Unpacker in, int from) {
+        for (int i = from; i < list.length; i++) {
+            if (in.skips(list[i].packed().bytes())) {
+                return i;
+            } else if (!has(added, i)) {
+                break;
+            }
+        }
+        return -1;
+    }
+
+    /** Copies all members that have setters between two instances of the class. */
+    void copy(Object from, Object to) {
+        for (Member member : list) {
+            MemberAccess.Setter setter = member.setter();
+            if (setter != null) {
+                setter.set(to, member.getter().get(from));
+            }
+        }
+    }
+
+    private List<String> unseen(@Nullable Object[] values) {
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < list.length; i++) {
+            if (values[i] == null) {
+                names.add(list[i].name());
+            }
+        }
+        return names;
+    }
+}

@@ -1,0 +1,48 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Wrappers;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Intercepts each value that is read for a state field, to apply the snapshot's notes. A <em>note</em> records what the
+ * encoded content does not show, such as a second reference to the same object. It is the attachment of the {@link
+ * Unpacker}.
+ */
+public interface NoteReader {
+    /** Returns whether the current field has notes. It was then written by a release that notes all that it can. */
+    boolean hasNotes();
+
+    /** Decodes the next value like {@link Shape#refill}. */
+    @Nullable
+    Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial);
+
+    /** Returns true, once, if the next container is to be decoded as a plain sequence, whatever its tag says. */
+    boolean takeContentRequest();
+
+    /** Returns whether a decoded collection or map has other references. */
+    boolean isShared(Object container);
+
+    /** Returns a value without its unmodifiable and synchronized wrappers. */
+    Wrappers.Unwrapped unwrap(Object value);
+
+    /** Returns the reader of the state that an unpacker is reading, or null if it has read no state. */
+    static @Nullable NoteReader of(Unpacker in) {
+        return (NoteReader) in.attachment();
+    }
+
+    /** Reads a field or an element like {@link Shape#refill}, through the reader if any. */
+    static @Nullable Object next(Unpacker in, Shape<Object> shape, @Nullable Object initial) {
+        NoteReader reader = of(in);
+        if (reader != null && reader.hasNotes()) {
+            return reader.read(in, shape, initial);
+        }
+        return initial == null ? shape.take(in) : shape.refill(in, initial);
+    }
+
+    /** Calls {@link #takeContentRequest} if an unpacker has a reader. */
+    static boolean wantsContent(Unpacker in) {
+        NoteReader reader = of(in);
+        return reader != null && reader.takeContentRequest();
+    }
+}

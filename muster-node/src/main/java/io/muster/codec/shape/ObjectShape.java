@@ -1,0 +1,203 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OrderPolicy;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.MemberAccess;
+import io.muster.codec.type.RemovedMembers;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes a plain class by field name. Decoding calls the no-argument constructor and then sets the fields. */
+public final class ObjectShape implements Shape<Object> {
+    private static final Object UNKNOWN = new Object();
+
+    private final Class<?> type;
+    private final Subclasses subclasses;
+    private Members members;
+    private MemberAccess.Factory factory;
+    /**
+     * A newly constructed instance of the class, never modified. The encoder inspects it to learn which collections the
+     * constructor will create during decoding. Null until first use; racing threads may each create one.
+     */
+    private volatile @Nullable Sample sample;
+
+    private boolean finalFields;
+
+    /** The result of {@link #singleton}. It is found late, because that initializes the class. */
+    private volatile @Nullable Object singleton = UNKNOWN;
+
+    /**
+     * A newly constructed instance.
+     *
+     * @param shared the values of its fields that are also in another field, or in every instance
+     */
+    private record Sample(Object instance, List<Object> shared) {}
+
+    /**
+     * Creates the codec of {@code type}, which is unusable until {@link #complete} supplies its fields. The two steps
+     * let the fields of a recursive type refer to this codec.
+     */
+    ObjectShape(Class<?> type, Subclasses subclasses) {
+        this.subclasses = subclasses;
+        this.type = type;
+        members = new Members(type.getSimpleName(), List.of(), null);
+        factory = arguments -> {
+            throw new IllegalStateException(type + " is not complete");
+        };
+    }
+
+    void complete(List<Members.Member> fields, MemberAccess.Factory constructor, boolean allFinal) {
+        finalFields = allFinal;
+        members = new Members(type.getSimpleName(), fields, new RemovedMembers(type));
+        factory = constructor;
+    }
+
+    /** Returns the shapes by which instances of subclasses are shown. */
+    public Subclasses subclasses() {
+        return subclasses;
+    }
+
+    /** Returns the encoded fields. */
+    public Members members() {
+        return members;
+    }
+
+    /**
+     * Returns an instance with the initial values. It is the singleton if there is one, so only {@link #set} may change
+     * it.
+     */
+    public Object make() {
+        Object only = singleton();
+        return only != null ? only : factory.make();
+    }
+
+    private Sample sample() {
+        Sample known = sample;
+        if (known == null) {
+            Object instance = make();
+            Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+            List<Object> shared = new ArrayList<>();
+            for (Object each : List.of(instance, make())) {
+                for (int i = 0; i < members.count(); i++) {
+                    Object value = members.member(i).getter().get(each);
+                    if ((value instanceof Collection || value instanceof Map) && !seen.add(value)) {
+                        shared.add(value);
+                    }
+                }
+            }
+            known = new Sample(instance, List.copyOf(shared));
+            sample = known;
+        }
+        return known;
+    }
+
+    /**
+     * Throws {@link NotEncodableException} unless the class of {@code value} is exactly {@code type}. An instance of a
+     * subclass, such as a generated proxy, would silently be decoded as {@code type}.
+     */
+    static void checkClass(Class<?> type, Object value) {
+        if (value.getClass() != type) {
+            throw new NotEncodableException(
+                    "",
+                    "an instance of " + value.getClass().getName() + " where " + type.getSimpleName() + " is declared",
+                    "Declare a sealed type with all its subclasses, or pass the declared class itself");
+        }
+    }
+
+    @Override
+    public void write(Packer out, Object value) {
+        checkClass(type, value);
+        Sample model = out.exact() || needsSample(out, value) ? sample() : null;
+        Tracker tracker = Tracker.of(out);
+        if (model != null && tracker != null && !model.shared().isEmpty()) {
+            tracker.sharedInitials(model.shared());
+        }
+        members.write(out, value, model == null ? null : model.instance());
+    }
+
+    /**
+     * Returns whether a field of {@code value} holds a sorted collection whose order the packer must check. The check
+     * compares it with the same field of a new instance, because decoding keeps only a comparator that the constructor
+     * supplies.
+     */
+    private boolean needsSample(Packer out, Object value) {
+        for (int i = 0; i < members.count() && out.sortOrders() != OrderPolicy.IGNORE; i++) {
+            Members.Member member = members.member(i);
+            Shape<?> shape = member.shape();
+            if ((shape instanceof CollectionShape || shape instanceof MapShape)
+                    && SortOrders.isSorted(member.getter().get(value))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public Object read(Unpacker in) {
+        long position = in.position();
+        Object made;
+        try {
+            made = make();
+        } catch (RuntimeException e) {
+            throw new MalformedValueException(
+                    position, "cannot instantiate " + type.getSimpleName() + ": " + e, e, true);
+        }
+        return set(made, members.read(in, made));
+    }
+
+    /** Returns an instance with the decoded {@code values}, given the result of {@link #make}. */
+    @SuppressWarnings("ReferenceEquality") // identity is what defines a singleton
+    public Object set(Object made, @Nullable Object[] values) {
+        if (made != singleton()) {
+            return members.set(made, values);
+        }
+        for (int i = 0; i < values.length; i++) {
+            // A loop in an initializer, or reflection, can make further instances.
+            if (!Objects.equals(values[i], members.member(i).getter().get(made))) {
+                return members.set(factory.make(), values);
+            }
+        }
+        return made;
+    }
+
+    /** Returns the only instance of the class, or null if there can be others or if its content can change. */
+    @SuppressWarnings("ReferenceEquality") // the marker has only its identity
+    public @Nullable Object singleton() {
+        if (singleton == UNKNOWN) {
+            singleton = finalFields && members.immutable(new HashSet<>()) ? Singletons.of(type) : null;
+        }
+        return singleton;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a singleton must never be assigned
+    public boolean move(Object value, Object kept) {
+        if (kept.getClass() != type || kept == singleton()) {
+            return value == kept;
+        }
+        members.copy(value, kept);
+        return true;
+    }
+
+    @Override
+    public long digest(Object value, int depth) {
+        checkClass(type, value);
+        return members.digest(value, depth);
+    }
+
+    /** Returns the declared class. */
+    public Class<?> type() {
+        return type;
+    }
+}

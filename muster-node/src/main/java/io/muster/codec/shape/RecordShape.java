@@ -1,0 +1,170 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Added;
+import io.muster.codec.type.MemberAccess;
+import io.muster.codec.type.RemovedMembers;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a record, or a class with a {@link MatchingConstructor}, by member name. Decoding calls the constructor, so
+ * its validation applies.
+ */
+public final class RecordShape implements Shape<Object> {
+    private static final ClassValue<Boolean> IDENTITY = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return type.getMethod("equals", Object.class).getDeclaringClass() == Object.class;
+            } catch (NoSuchMethodException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    };
+
+    private final Class<?> type;
+    private final Subclasses subclasses;
+    private final String name;
+    private final RemovedMembers removed;
+    private final BitSet added = new BitSet();
+    private boolean mutable;
+    private Members members;
+    private MemberAccess.Factory factory;
+    private ConstructorRestore restore;
+
+    // The cached result of isPlain(), or null. Racing threads may compute it twice.
+    private volatile @Nullable Boolean plain;
+
+    /**
+     * Creates the codec of {@code type}, which is unusable until {@link #complete} supplies its fields. The two steps
+     * let the fields of a recursive type refer to this codec.
+     */
+    RecordShape(Class<?> type, Subclasses subclasses) {
+        this.subclasses = subclasses;
+        this.type = type;
+        name = type.getSimpleName();
+        removed = new RemovedMembers(type);
+        RecordComponent[] components = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
+        for (int i = 0; i < components.length; i++) {
+            added.set(i, components[i].isAnnotationPresent(Added.class));
+        }
+        members = new Members(name, List.of(), null);
+        factory = arguments -> {
+            throw new IllegalStateException(name + " is not complete");
+        };
+        restore = new ConstructorRestore(type, members, factory, List.of());
+    }
+
+    void complete(List<Members.Member> components, MemberAccess.Factory canonical) {
+        complete(components, canonical, List.of());
+    }
+
+    /** Completes the codec of a class. {@code fields} has the field of each member. */
+    void complete(List<Members.Member> components, MemberAccess.Factory canonical, List<Field> fields) {
+        members = new Members(name, components, removed, added);
+        factory = canonical;
+        restore = new ConstructorRestore(type, members, canonical, fields);
+    }
+
+    /** Records that the encoded class has a non-final field, so that its instances are not treated as immutable. */
+    void beMutable() {
+        mutable = true;
+    }
+
+    /** Returns the shapes by which instances of subclasses are shown. */
+    public Subclasses subclasses() {
+        return subclasses;
+    }
+
+    /** Returns the encoded members. */
+    public Members members() {
+        return members;
+    }
+
+    /** Calls the constructor with the values of the members. */
+    public Object make(@Nullable Object[] values) {
+        return factory.make(values);
+    }
+
+    private void checkClass(Object value) {
+        // Records are left to fail at the cast, because stored results may contain the message of that exception.
+        if (value.getClass() != type && !type.isRecord() && !type.isInterface()) {
+            ObjectShape.checkClass(type, value);
+        }
+    }
+
+    @Override
+    public void write(Packer out, Object value) {
+        checkClass(value);
+        members.write(out, value, null);
+    }
+
+    @Override
+    public Object read(Unpacker in) {
+        long position = in.position();
+        NoteReader notes = NoteReader.of(in);
+        boolean[] stored = notes == null ? null : new boolean[members.count()];
+        @Nullable Object[] values = members.read(in, null, stored);
+        try {
+            // A constructor may copy an argument, but the field may since have been given another object.
+            return notes == null || stored == null
+                    ? factory.make(values)
+                    : restore.make(notes, values, stored, mutable || notes.hasNotes());
+        } catch (RuntimeException e) {
+            // The exception may quote a sensitive value.
+            boolean open = SensitiveMembers.of(this).isEmpty();
+            throw new MalformedValueException(
+                    position,
+                    "rejected by the constructor of " + name + ": "
+                            + (open ? e : e.getClass().getName()),
+                    open ? e : null,
+                    true);
+        }
+    }
+
+    @Override
+    public long digest(Object value, int depth) {
+        checkClass(value);
+        return members.digest(value, depth);
+    }
+
+    @Override
+    public boolean isPlain() {
+        Boolean known = plain;
+        if (known == null) {
+            known = isPlain(new HashSet<>());
+            plain = known;
+        }
+        return known;
+    }
+
+    @Override
+    public boolean isPlain(Set<Shape<?>> seen) {
+        boolean closed = type.isRecord() || (Modifier.isFinal(type.getModifiers()) && !hasIdentity(type));
+        return !mutable && closed && (!seen.add(this) || members.arePlain(seen));
+    }
+
+    /** Returns whether each instance of a class is equal only to itself. */
+    public static boolean hasIdentity(Class<?> type) {
+        return IDENTITY.get(type);
+    }
+
+    @Override
+    public boolean immutable(Set<Shape<?>> seen) {
+        return !mutable && (!seen.add(this) || members.immutable(seen));
+    }
+
+    /** Returns the declared class. */
+    public Class<?> type() {
+        return type;
+    }
+}

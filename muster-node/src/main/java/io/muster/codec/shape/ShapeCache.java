@@ -1,0 +1,70 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.type.CodecProblem;
+import io.muster.codec.type.Resolved;
+import io.muster.spi.ValueCodec;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The shapes that one deployment has built, and the source of its {@link ShapeBuilder}s. Confined to one thread. */
+public final class ShapeCache {
+    private final Map<Class<?>, Shape<Object>> foreign;
+    private final Map<Resolved, Shape<?>> known = new HashMap<>();
+    private final @Nullable JsonTypes json;
+
+    private ShapeCache(Map<Class<?>, Shape<Object>> foreign, boolean allTypes) {
+        this.foreign = foreign;
+        this.json = allTypes ? new JsonTypes() : null;
+    }
+
+    /** Returns an empty cache that uses custom codecs for their types. Two codecs for one type are rejected. */
+    public static ShapeCache of(Iterable<? extends ValueCodec<?>> valueCodecs) {
+        Map<Class<?>, Shape<Object>> foreign = new HashMap<>();
+        for (ValueCodec<?> codec : valueCodecs) {
+            if (foreign.put(codec.type(), ValueCodecShape.of(codec)) != null) {
+                throw new IllegalArgumentException(
+                        "two value codecs for " + codec.type().getName() + ", one is " + codec + "; remove one");
+            }
+        }
+        return new ShapeCache(Map.copyOf(foreign), true);
+    }
+
+    /** Makes all shapes that this JVM builds from now on store some classes as JSON. */
+    public static void storeAsJson(List<String> classNames) {
+        JsonTypes.configure(classNames);
+    }
+
+    /** Returns an empty cache for the same types, which shares nothing mutable with this one. */
+    public ShapeCache detached() {
+        return new ShapeCache(foreign, json != null);
+    }
+
+    /** Returns an empty cache that accepts only the types that every Muster release can encode. */
+    public ShapeCache original() {
+        return new ShapeCache(foreign, false);
+    }
+
+    /** Returns a builder that reuses the cached shapes. */
+    public ShapeBuilder builder() {
+        return new ShapeBuilder(known, foreign, json, new Subclasses(this::detached, null));
+    }
+
+    /** Appends the problems that a builder has found to {@code problems}. If it found none, caches its shapes. */
+    public void keep(ShapeBuilder builder, List<CodecProblem> problems) {
+        if (builder.problems().isEmpty()) {
+            known.putAll(builder.fresh());
+        }
+        problems.addAll(builder.problems());
+    }
+
+    /** Returns the shape of a type, which is unusable if this call appends to {@code problems}. */
+    public Shape<Object> shape(Type type, String where, List<CodecProblem> problems) {
+        ShapeBuilder builder = builder();
+        Shape<Object> shape = builder.shape(type, null, where);
+        keep(builder, problems);
+        return shape;
+    }
+}

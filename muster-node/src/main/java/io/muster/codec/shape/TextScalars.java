@@ -1,0 +1,60 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.NotEncodableException;
+import java.net.URI;
+import java.time.Instant;
+import java.util.Currency;
+import java.util.Date;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * The shapes of {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. Unlike {@link Scalars}, they yield to
+ * an application's codec, which may have stored such values before they were built in.
+ */
+public final class TextScalars {
+    static final Map<Class<?>, Shape<?>> TABLE = Map.of(
+            URI.class, text(URI::toString, URI::create),
+            Currency.class, text(Currency::getCurrencyCode, Currency::getInstance),
+            Locale.class, text(TextScalars::tag, Locale::forLanguageTag),
+            Date.class, date());
+
+    private TextScalars() {}
+
+    private static <T> Scalar<T> text(Function<T, String> to, Function<String, T> from) {
+        return Scalar.of(
+                (out, v) -> out.string(to.apply(v)), in -> from.apply(in.string()), v -> Digests.of(to.apply(v)));
+    }
+
+    private static String tag(Locale locale) {
+        String tag = locale.toLanguageTag();
+        if (!Locale.forLanguageTag(tag).equals(locale)) {
+            throw new NotEncodableException(
+                    "", "a Locale that no language tag expresses", "Create it with Locale.forLanguageTag");
+        }
+        return tag;
+    }
+
+    /**
+     * Returns the codec of {@code Date}. It uses the same encoding as {@code Instant}, so that a field can change
+     * to that type.
+     */
+    @SuppressWarnings("unchecked") // the shape of Instant
+    private static Scalar<Date> date() {
+        Shape<Instant> instants = (Shape<Instant>) Objects.requireNonNull(Scalars.of(Instant.class));
+        return Scalar.<Date>of(
+                        (out, v) -> instants.write(out, instant(v)),
+                        in -> Date.from(instants.read(in)),
+                        v -> instants.digest(instant(v), 0))
+                .mutable();
+    }
+
+    /** Converts a date without calling {@code toInstant}, which {@code java.sql.Date} does not support. */
+    @SuppressWarnings("JavaUtilDate")
+    public static Instant instant(Date date) {
+        return Instant.ofEpochMilli(date.getTime());
+    }
+}

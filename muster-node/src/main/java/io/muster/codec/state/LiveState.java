@@ -1,0 +1,392 @@
+package io.muster.codec.state;
+
+import io.muster.codec.StateFindings;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.Subclasses;
+import io.muster.codec.type.Losses;
+import io.muster.codec.type.RemovedMembers;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Saves the fields of one object and restores them in place, because other code holds references to the object and
+ * possibly to its collections.
+ *
+ * <p>It remembers the values that the constructor created and restores into them. A {@code TreeMap} thus keeps its
+ * comparator, whatever a command has since assigned to the field, and a field missing from the snapshot gets its
+ * initial value. Both match a replica that replays the whole log.
+ *
+ * <pre>
+ *  [str field id, ...], value, ...
+ *  ["@notes", str field id, ...], [[note, ...], ...], value, ...
+ * </pre>
+ *
+ * <p>The second form has a list of {@link Note}s for each field, and is written only if there are any. A release that
+ * does not know notes takes them for a removed field, and restores the values without them.
+ *
+ * <p>Confined to the thread that modifies the object.
+ */
+public final class LiveState {
+    private static final int NONE = -1;
+    private static final String NOTES = "@notes";
+
+    private final List<StateField> fields;
+    private final Map<String, Integer> indexes = new HashMap<>();
+    private final RemovedMembers removed;
+    private final Subclasses subclasses;
+    private final Object instance;
+    private final @Nullable Object[] initial;
+    private final byte[] blank;
+
+    /** The number of objects that the last survey has found. It sizes the table of the next one. */
+    private int objects;
+
+    // What the last read has found.
+    private final Set<String> lost = new TreeSet<>();
+    private final Set<String> absent = new TreeSet<>();
+
+    // During the calls of a MapBaseline: the fields that are written as changes, and those that hold a copy.
+    private Map<Integer, MapChanges> changes = Map.of();
+    private BitSet kept = new BitSet();
+    private final BitSet patchable = new BitSet();
+
+    LiveState(List<StateField> fields, Object instance, RemovedMembers removed, Subclasses subclasses) {
+        this.subclasses = subclasses;
+        this.fields = fields;
+        this.removed = removed;
+        this.instance = instance;
+        this.initial = new @Nullable Object[fields.size()];
+        for (int i = 0; i < initial.length; i++) {
+            for (String owner : fields.get(i).owner().accepted()) {
+                for (String name : fields.get(i).names().accepted()) {
+                    indexes.put(owner + "." + name, i);
+                }
+            }
+            initial[i] = fields.get(i).value(instance);
+            patchable.set(i, MapChanges.isPatchable(initial[i]));
+        }
+        // A stream has no size limit, and the initial state may hold a large array.
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        Packer out = new Packer(bytes);
+        write(out, StateSurvey.of(List.of(this)));
+        out.flush();
+        this.blank = bytes.toByteArray();
+    }
+
+    /**
+     * Writes the ids and current values of the object's state fields.
+     *
+     * @throws NotEncodableException if a value cannot be encoded
+     */
+    public void write(Packer out) {
+        write(out, StateFindings.survey(List.of(this), StateSurvey::of));
+    }
+
+    /**
+     * Writes states that may share objects. They must be written to one stream in the order in which they were
+     * surveyed, before any of them changes, and read with one {@link Unpacker}.
+     */
+    public interface Survey {
+        /** Writes one of the states like {@link LiveState#write(Packer)}. */
+        void write(LiveState state, Packer out);
+    }
+
+    /**
+     * Surveys the states of one snapshot.
+     *
+     * @throws NotEncodableException if a value cannot be encoded
+     */
+    public static Survey forSnapshot(List<LiveState> states) {
+        return StateFindings.survey(states, StateSurvey::of);
+    }
+
+    /** Surveys the states that are saved to undo a write. Writing them refuses a subclass. */
+    public static Survey forRollback(List<LiveState> states) {
+        return StateSurvey.forRollback(states);
+    }
+
+    void write(Packer out, StateSurvey survey) {
+        List<NotedWriter> writers = IntStream.range(0, fields.size())
+                .mapToObj(i -> changesOf(i, survey) == null ? survey.writer(this, i) : new NotedWriter(null))
+                .toList();
+        boolean noted = writers.stream().anyMatch(NotedWriter::hasNotes);
+        // depth counts from each field, as it does for arguments and digests
+        out.tuple(fields.size() + (noted ? 1 : 0));
+        if (noted) {
+            out.string(NOTES);
+        }
+        for (StateField field : fields) {
+            out.string(field.storedId());
+        }
+        out.beExact();
+        if (noted) {
+            out.tuple(fields.size());
+            for (int i = 0; i < fields.size(); i++) {
+                int field = i;
+                Note.write(out, writers.get(i).measure(trial -> write(trial, field)));
+            }
+        }
+        for (int i = 0; i < fields.size(); i++) {
+            int field = i;
+            MapChanges changed = changesOf(i, survey);
+            writers.get(i).write(out, changed == null ? to -> write(to, field) : changed::writePatch);
+        }
+    }
+
+    private @Nullable MapChanges changesOf(int field, StateSurvey survey) {
+        MapChanges changed = changes.get(field);
+        return changed != null
+                        && changed.leadTo(value(field))
+                        && survey.writer(this, field).isUnshared()
+                ? changed
+                : null;
+    }
+
+    /** Makes the next snapshots hold only the changes of some fields, by their indexes. */
+    void writeChanges(Map<Integer, MapChanges> ofFields) {
+        changes = ofFields;
+    }
+
+    /**
+     * Returns the map in a field if its changes can be written and read, and otherwise null. It must be the one that
+     * the constructor has made, because a copy records neither its class nor its comparator.
+     */
+    @Nullable
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    Map<?, ?> patchable(int field) {
+        return patchable.get(field) && value(field) == initial[field] ? (Map<?, ?>) initial[field] : null;
+    }
+
+    /** Resets the state, loads the fields of a {@link MapBaseline}, and returns the indexes of the patchable ones. */
+    BitSet readCopy(Unpacker in) {
+        reset();
+        BitSet filled = fill(in, false);
+        filled.and(patchable);
+        return filled;
+    }
+
+    /** Makes resets leave the fields with some indexes as they are, so that their changes can be read. */
+    void keep(BitSet indexes) {
+        kept = indexes;
+    }
+
+    void write(Packer out, int field) {
+        fields.get(field).write(out, instance, initial[field]);
+    }
+
+    /**
+     * Reports to {@link StateFindings} what a snapshot could not keep, if the current thread has asked for an
+     * inspection. It examines a bounded number of values.
+     */
+    public void inspect() {
+        if (StateFindings.inspects()) {
+            StateSurvey.inspect(this);
+        }
+    }
+
+    List<StateField> fields() {
+        return fields;
+    }
+
+    int objects() {
+        return objects;
+    }
+
+    void objects(int found) {
+        objects = found;
+    }
+
+    Subclasses subclasses() {
+        return subclasses;
+    }
+
+    @Nullable
+    Object value(int field) {
+        return fields.get(field).value(instance);
+    }
+
+    /** Returns the object that the constructor put into a field. */
+    @Nullable
+    Object initial(int field) {
+        return initial[field];
+    }
+
+    /** Returns whether the constructor put the initial object of a field into no other field. */
+    @SuppressWarnings("ReferenceEquality") // identity is meant
+    boolean hasOwnInitial(int field) {
+        return IntStream.range(0, initial.length).noneMatch(i -> i != field && initial[i] == initial[field]);
+    }
+
+    private static String name(String id) {
+        return id.substring(id.lastIndexOf('.') + 1);
+    }
+
+    /**
+     * Replaces the state with one that {@link #write} wrote, possibly in another version of the class. If a class was
+     * renamed or a field has moved, the field is matched by its name alone, provided that is unambiguous. {@link
+     * RemovedMembers} decides about fields that no longer exist.
+     *
+     * @throws MalformedValueException if the bytes are not a state of this class; the object is then unusable
+     */
+    public void read(Unpacker in) {
+        reset();
+        fill(in, false);
+    }
+
+    /** Skips what {@link #write} wrote for a class that no longer exists, and reports its values to {@link Losses}. */
+    public static void skip(Unpacker in, String owner) {
+        for (String id : ids(in)) {
+            if (id.equals(NOTES)) {
+                in.skip();
+            } else {
+                Losses.skip(in, Losses.ofBean(owner + "." + name(id)));
+            }
+        }
+    }
+
+    private static List<String> ids(Unpacker in) {
+        List<String> ids = new ArrayList<>();
+        int count = in.array();
+        in.end();
+        for (int i = 0; i < count; i++) {
+            ids.add(in.string());
+        }
+        return ids;
+    }
+
+    /** Restores the initial state of the object. */
+    public void reset() {
+        fill(new Unpacker(blank), true);
+        fields.forEach(field -> absent.add(field.names().current()));
+    }
+
+    /** Returns the names of the stored fields whose values the last {@link #read} has left out. */
+    public Set<String> lostFields() {
+        return Collections.unmodifiableSet(lost);
+    }
+
+    /** Returns the names of the fields that no stored value has filled since the last {@link #reset}. */
+    public Set<String> absentFields() {
+        return Collections.unmodifiableSet(absent);
+    }
+
+    /** Reads fields, and returns their indexes. */
+    private BitSet fill(Unpacker in, boolean resets) {
+        List<String> ids = ids(in);
+        if (new HashSet<>(ids).size() < ids.size()) {
+            throw in.malformed("a field occurs twice: " + ids);
+        }
+        lost.clear();
+        in.beExact();
+        List<List<Note>> notes = notes(in, ids);
+        int[] places = places(ids);
+        checkComplete(in, ids, places);
+        Restorer restorer = in.attachment() instanceof Restorer earlier ? earlier : new Restorer();
+        in.attach(restorer);
+        for (int i = 0; i < places.length; i++) {
+            restorer.expect(notes.get(i), places[i] == NONE ? null : initial[places[i]]);
+        }
+        BitSet filled = new BitSet();
+        for (int i = 0; i < places.length; i++) {
+            int place = places[i];
+            if (place != NONE && kept.get(place) && resets) {
+                in.skip();
+            } else if (place != NONE && kept.get(place) && fields.get(place).patch(in, instance)) {
+                absent.remove(fields.get(place).names().current());
+            } else if (place != NONE) {
+                filled.set(place);
+                List<Note> ofField = notes.get(i);
+                restorer.begin(in, ofField, subclasses);
+                boolean noted = !ofField.isEmpty() && ofField.getFirst().position() == 0;
+                fields.get(place).read(in, instance, initial[place], noted ? ofField.getFirst() : null);
+                restorer.begin(in, List.of(), subclasses);
+                absent.remove(fields.get(place).names().current());
+            } else if (removed.skip(in, removedName(ids.get(i)))) {
+                lost.add(name(ids.get(i)));
+            }
+        }
+        return filled;
+    }
+
+    /** Reads the notes of each stored field, and removes their id from {@code ids}. */
+    private static List<List<Note>> notes(Unpacker in, List<String> ids) {
+        if (ids.isEmpty() || !ids.getFirst().equals(NOTES)) {
+            return Collections.nCopies(ids.size(), List.of());
+        }
+        ids.removeFirst();
+        in.tuple(ids.size());
+        return ids.stream().map(id -> Note.read(in)).toList();
+    }
+
+    /** Returns the name of a stored field that the class lacks, qualified if the class has another of that name. */
+    private String removedName(String id) {
+        String name = name(id);
+        return fields.stream().anyMatch(field -> field.names().accepted().contains(name)) ? id : name;
+    }
+
+    private void checkComplete(Unpacker in, List<String> ids, int[] places) {
+        List<String> unknown = new ArrayList<>();
+        boolean[] seen = new boolean[fields.size()];
+        for (int i = 0; i < places.length; i++) {
+            if (places[i] == NONE) {
+                removed.collect(removedName(ids.get(i)), unknown);
+            } else if (seen[places[i]]) {
+                throw in.malformed("two stored fields belong to "
+                        + fields.get(places[i]).names().current() + ": " + ids
+                        + ". Remove one name from its @Formerly");
+            } else {
+                seen[places[i]] = true;
+            }
+        }
+        List<String> added = new ArrayList<>();
+        for (int i = 0; i < seen.length; i++) {
+            if (!seen[i]) {
+                added.add(fields.get(i).names().current());
+            }
+        }
+        removed.check(in, unknown, added);
+    }
+
+    /**
+     * Matches the field ids stored in a snapshot to the current fields of the class. Returns a field index for each id,
+     * or {@link #NONE} where no field matches.
+     */
+    private int[] places(List<String> ids) {
+        Map<String, Integer> unmatchedIds = new HashMap<>();
+        Set<Integer> matched = new HashSet<>();
+        for (int i = 0; i < ids.size(); i++) {
+            Integer index = indexes.get(ids.get(i));
+            if (index == null) {
+                unmatchedIds.merge(name(ids.get(i)), i, (one, other) -> NONE);
+            } else {
+                matched.add(index);
+            }
+        }
+        Map<String, Integer> unmatchedFields = new HashMap<>();
+        for (int i = 0; i < fields.size(); i++) {
+            if (!matched.contains(i)) {
+                for (String name : fields.get(i).names().accepted()) {
+                    unmatchedFields.merge(name, i, (one, other) -> NONE);
+                }
+            }
+        }
+        int[] places = new int[ids.size()];
+        for (int i = 0; i < places.length; i++) {
+            String id = ids.get(i);
+            boolean alone = unmatchedIds.getOrDefault(name(id), NONE) == i;
+            places[i] = indexes.getOrDefault(id, alone ? unmatchedFields.getOrDefault(name(id), NONE) : NONE);
+        }
+        return places;
+    }
+}

@@ -1,0 +1,122 @@
+package io.muster.codec.state;
+
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.Subclasses;
+import io.muster.codec.shape.Tracker;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes one state field, and finds the positions of its {@link Note}s. The notes precede the field, so a trial run
+ * encodes the field up to its last note.
+ */
+final class NotedWriter implements Tracker {
+    private final @Nullable Subclasses subclasses;
+    private final List<Note> notes = new ArrayList<>();
+
+    /** For each note, the number of occurrences that precede its value. */
+    private final List<Integer> ordinals = new ArrayList<>();
+
+    private boolean measuring;
+    private boolean measured;
+    private long start;
+    private int occurrences;
+    private int next;
+
+    /** Ends the trial run. */
+    private static final class Measured extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Measured() {
+            super(null, null, false, false);
+        }
+    }
+
+    /** Creates a writer without notes. It refuses subclasses if {@code subclasses} is null. */
+    NotedWriter(@Nullable Subclasses subclasses) {
+        this.subclasses = subclasses;
+    }
+
+    void add(int ordinal, int id, Note note) {
+        ordinals.add(ordinal);
+        notes.add(note.at(0, id));
+    }
+
+    boolean hasNotes() {
+        return !notes.isEmpty();
+    }
+
+    /** Returns whether the notes say no more of the field than the form of a container that nothing else refers to. */
+    boolean isUnshared() {
+        return notes.stream().allMatch(note -> note.id() == 0 && note.wrappers().isEmpty());
+    }
+
+    /** Returns the notes with their positions. {@code field} writes the field to a packer. */
+    List<Note> measure(Consumer<Packer> field) {
+        if (hasNotes() && !measured) {
+            measured = true;
+            measuring = true;
+            try {
+                write(Packer.discarding(this), field);
+            } catch (NotEncodableException e) {
+                // Any other failure occurs again when the field is written, after those of the earlier fields.
+                if (!(e.getCause() instanceof Measured)) {
+                    notes.clear();
+                }
+            }
+            measuring = false;
+        }
+        return notes;
+    }
+
+    /** Writes the field. */
+    void write(Packer out, Consumer<Packer> field) {
+        start = out.position();
+        occurrences = 0;
+        next = 0;
+        out.attach(this);
+        field.accept(out);
+        out.attach(null);
+        if (needsPositions()) {
+            throw unstable();
+        }
+    }
+
+    @Override
+    public boolean needsPositions() {
+        return next < notes.size();
+    }
+
+    @Override
+    public void put(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
+        if (needsPositions() && Tracker.isOccurrence(shape, value) && occurrences++ == ordinals.get(next)) {
+            Note note = notes.get(next);
+            long position = out.position() - start;
+            if (measuring) {
+                notes.set(next, note.at(position, note.id()));
+            } else if (position != note.position()) {
+                throw unstable();
+            }
+            next++;
+            if (measuring && !needsPositions()) {
+                throw new Measured();
+            }
+        }
+        if (subclasses != null && Subclasses.isSubclass(shape, value)) {
+            subclasses.of(value.getClass()).put(out, value);
+        } else {
+            shape.put(out, value, initial);
+        }
+    }
+
+    private static NotEncodableException unstable() {
+        return new NotEncodableException(
+                "",
+                "a value whose encoding changes from one call to the next",
+                "Change the state only in writes, and let accessors and codecs return the same each time");
+    }
+}

@@ -1,0 +1,184 @@
+package io.muster.codec.state;
+
+import io.muster.Sensitive;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.CollectionShape;
+import io.muster.codec.shape.ContainerForms;
+import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.StoredNames;
+import io.muster.codec.type.MemberAccess;
+import io.muster.codec.type.Wrappers;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** A state field of an object, with its id, accessors and codec. */
+public final class StateField {
+    /** The number of elements from which a digest would hold up writes for milliseconds. */
+    private static final int HASHED_LATER_MIN = 50_000;
+
+    private final StoredNames owner;
+    private final StoredNames names;
+    private final String storedId;
+    private final long idDigest;
+    private final Field field;
+    private final MemberAccess.Getter getter;
+    private final TypeCodec<Object> codec;
+
+    StateField(Field field, TypeCodec<Object> codec) {
+        this.owner = StoredNames.of(field.getDeclaringClass());
+        this.names = StoredNames.of(field.getName(), field);
+        this.storedId = owner.stored() + "." + names.stored();
+        this.idDigest = Digests.of(storedId);
+        this.field = field;
+        this.getter = MemberAccess.getter(field);
+        this.codec = codec;
+    }
+
+    /** Returns the simple names of the declaring class and of the field, separated by a dot. */
+    public String id() {
+        return owner.current() + "." + names.current();
+    }
+
+    /** Returns the declared type of the field. */
+    public Type type() {
+        return field.getGenericType();
+    }
+
+    /**
+     * Returns the id under which this field appears in snapshots and digests. The id does not change if the field is
+     * renamed with {@code @Formerly}.
+     */
+    String storedId() {
+        return storedId;
+    }
+
+    boolean isFinal() {
+        return Modifier.isFinal(field.getModifiers());
+    }
+
+    /** Returns whether views must mask the field's value. */
+    public boolean sensitive() {
+        return field.isAnnotationPresent(Sensitive.class);
+    }
+
+    StoredNames owner() {
+        return owner;
+    }
+
+    /** Returns the current and former names of the field. */
+    public StoredNames names() {
+        return names;
+    }
+
+    /** Returns the codec of the field's type. */
+    public TypeCodec<Object> codec() {
+        return codec;
+    }
+
+    /** Returns the value of the field in an instance. */
+    public @Nullable Object value(Object instance) {
+        return getter.get(instance);
+    }
+
+    /**
+     * Encodes the value that this field has in {@code instance}.
+     *
+     * @param initial the object that the field held after construction, into which decoding restores the content
+     */
+    void write(Packer out, Object instance, @Nullable Object initial) {
+        codec.write(out, getter.get(instance), initial);
+    }
+
+    /**
+     * Decodes this field's value and stores it in {@code instance}. Where possible, the content is copied into the
+     * object that the constructor created, instead of replacing that object.
+     *
+     * @param initial the value that the constructor gave the field
+     * @param note the note of the value, which has decided whether that object is kept, or null
+     */
+    void read(Unpacker in, Object instance, @Nullable Object initial, @Nullable Note note) {
+        Object value = codec.refill(in, initial);
+        boolean moved = isFinal()
+                && value != null
+                && initial != null
+                && (value == initial || (note == null ? codec.move(value, initial) : refills(initial, value, note)));
+        Object restored = moved ? initial : value;
+        if (!isFinal() || restored != getter.get(instance)) {
+            MemberAccess.setter(field).set(instance, restored);
+        }
+    }
+
+    /** Applies the {@link MapChanges} that are next, or returns false if a whole value is next. */
+    boolean patch(Unpacker in, Object instance) {
+        return MapChanges.patch(in, codec.shape(), getter.get(instance));
+    }
+
+    /** A build in which the field was not final may have put another kind of collection there. */
+    @SuppressWarnings("ReferenceEquality") // a list that was decoded in place must not be cleared
+    private static boolean refills(Object initial, Object value, Note note) {
+        Wrappers wrappers = new Wrappers();
+        return note.id() == 0
+                && (wrappers.unwrap(initial).target() == wrappers.unwrap(value).target()
+                        || ContainerForms.replaceContent(initial, value, 0));
+    }
+
+    /** Returns the digest of a small value, and of a large one only its number of elements. */
+    long boundedDigest(Object instance) {
+        Object value = getter.get(instance);
+        return ValueCount.isSmall(codec.shape(), value)
+                ? digest(instance)
+                : Digests.then(idDigest, ValueCount.knownSize(codec.shape(), value));
+    }
+
+    long digest(Object instance) {
+        return digestOf(getter.get(instance));
+    }
+
+    private long digestOf(@Nullable Object value) {
+        return Digests.then(idDigest, codec.digest(value));
+    }
+
+    /** Returns whether the value is a map or collection of so many immutable elements that it is hashed later. */
+    boolean isHashedLater(Object instance) {
+        Shape<?> shape = codec.shape();
+        boolean plain = shape instanceof MapShape map
+                ? map.key().isPlain() && map.inner().isPlain()
+                : shape instanceof CollectionShape collection
+                        && collection.inner().isPlain();
+        return plain && ValueCount.knownSize(shape, getter.get(instance)) >= HASHED_LATER_MIN;
+    }
+
+    /** Returns what computes the present {@link #digest} on any thread. */
+    @SuppressWarnings("unchecked") // the value has the type of the shape
+    LongSupplier freezeDigest(Object instance) {
+        if (!isHashedLater(instance)) {
+            long digest = digest(instance);
+            return () -> digest;
+        }
+        Object value = Objects.requireNonNull(getter.get(instance));
+        Object frozen = value instanceof Map<?, ?> map
+                ? MapShape.freeze((Map<Object, Object>) map)
+                : Arrays.asList(((Collection<?>) value).toArray());
+        return () -> digestOf(frozen);
+    }
+
+    /**
+     * Returns the number of elements that {@link #freezeDigest} hashes at once. Those of primitive arrays are cheap.
+     */
+    long elementsHashedAtOnce(Object instance) {
+        Object value = getter.get(instance);
+        boolean primitives = value != null && value.getClass().isArray() && !(value instanceof Object[]);
+        return primitives || isHashedLater(instance) ? 0 : ValueCount.knownSize(codec.shape(), value);
+    }
+}

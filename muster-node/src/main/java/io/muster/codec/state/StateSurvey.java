@@ -1,0 +1,356 @@
+package io.muster.codec.state;
+
+import io.muster.codec.StateFindings;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.shape.ArrayShape;
+import io.muster.codec.shape.AtomicShape;
+import io.muster.codec.shape.CollectionShape;
+import io.muster.codec.shape.ContainerForms;
+import io.muster.codec.shape.GraphShape;
+import io.muster.codec.shape.JsonShape;
+import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.ObjectShape;
+import io.muster.codec.shape.Scalar;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.Tracker;
+import io.muster.codec.shape.ValueCodecShape;
+import io.muster.codec.type.Containers;
+import io.muster.codec.type.Wrappers;
+import java.lang.reflect.Array;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the {@link Note}s that a snapshot of some objects needs, by walking their state as the encoder does. The walk
+ * skips plain values, so its cost grows only with the number of mutable objects.
+ *
+ * <p>A survey is valid until the state changes. It is confined to one thread.
+ */
+@SuppressWarnings("ReferenceEquality") // identity is what a restore must keep
+final class StateSurvey implements LiveState.Survey {
+    /** The number of values of each field that an inspection examines. */
+    static final int INSPECTED_MAX = 10_000;
+
+    /** The number of mutable objects from which a survey takes so long that callers would notice it. */
+    private static final int BRIEF_MAX = 50_000;
+
+    private final Purpose purpose;
+    private final Wrappers wrappers = new Wrappers();
+    private final ValueNotes valueNotes = new ValueNotes(wrappers);
+    private final IdentityHashMap<Object, Identity> identities;
+    private final IdentityHashMap<LiveState, List<FieldWalk>> walks = new IdentityHashMap<>();
+    private final Set<Object> sharedInitials = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final RecordTrials trials = new RecordTrials();
+    private int ids;
+    private int surveyed;
+
+    private enum Purpose {
+        SNAPSHOT,
+        ROLLBACK,
+        INSPECTION
+    }
+
+    /** One object of the state. It gets an id when a second reference to it is found. */
+    private static final class Identity {
+        private int id;
+    }
+
+    /** Ends the inspection of a field, or a survey that must be brief. */
+    private static final class Enough extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Enough() {
+            super(null, null, false, false);
+        }
+    }
+
+    private StateSurvey(Purpose purpose, Collection<LiveState> states) {
+        this.purpose = purpose;
+        this.identities = new IdentityHashMap<>(
+                purpose == Purpose.INSPECTION
+                        ? 0
+                        : states.stream().mapToInt(LiveState::objects).sum());
+    }
+
+    /**
+     * Surveys states that are written to one snapshot, and may share objects.
+     *
+     * @throws NotEncodableException if a value cannot be encoded
+     */
+    static StateSurvey of(Collection<LiveState> states) {
+        return new StateSurvey(Purpose.SNAPSHOT, states).add(states);
+    }
+
+    /**
+     * Surveys states that are saved to undo a write. A failure to save them is the result of that write, so it must be
+     * the same in every release: writing them refuses a subclass, and this method throws nothing.
+     */
+    static StateSurvey forRollback(Collection<LiveState> states) {
+        return new StateSurvey(Purpose.ROLLBACK, states).add(states);
+    }
+
+    /** Reports to {@link StateFindings} what a snapshot could not keep of the first values of each field. */
+    static void inspect(LiveState state) {
+        new StateSurvey(Purpose.INSPECTION, List.of()).add(List.of(state));
+    }
+
+    private StateSurvey add(Collection<LiveState> states) {
+        for (LiveState state : states) {
+            Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
+            for (int i = 0; i < state.fields().size(); i++) {
+                Object value = state.value(i);
+                if (value != null && value == state.initial(i) && !Wrappers.isWrapper(value)) {
+                    kept.add(value);
+                }
+            }
+            int before = identities.size();
+            List<FieldWalk> fields = new ArrayList<>();
+            for (int i = 0; i < state.fields().size(); i++) {
+                FieldWalk walk = new FieldWalk(state, i, kept);
+                walk.run();
+                fields.add(walk);
+            }
+            walks.put(state, fields);
+            if (purpose != Purpose.INSPECTION) {
+                state.objects(identities.size() - before);
+            }
+        }
+        return this;
+    }
+
+    @Override
+    public void write(LiveState state, Packer out) {
+        state.write(out, this);
+    }
+
+    /** Returns the writer of one field of a surveyed state. */
+    NotedWriter writer(LiveState state, int field) {
+        FieldWalk walk = Objects.requireNonNull(walks.get(state)).get(field);
+        if (walk.writer != null) {
+            return walk.writer;
+        }
+        NotedWriter writer = new NotedWriter(purpose == Purpose.ROLLBACK ? null : state.subclasses());
+        walk.writer = writer;
+        for (int i = 0; i < walk.occurrences.size(); i++) {
+            Identity identity = walk.occurrences.get(i);
+            int id = identity == null ? 0 : identity.id;
+            Note note = walk.notes.get(i);
+            if (id != 0 || note != Note.NONE) {
+                writer.add(i, id, i == 0 && walk.isInitial ? note.with(Note.INITIAL) : note);
+            }
+        }
+        return writer;
+    }
+
+    /** The walk over one state field. */
+    private final class FieldWalk implements Tracker {
+        private final LiveState state;
+        private final int index;
+        private final StateField field;
+        private final Consumer<String> report;
+
+        /** The objects that the constructor put into state fields and that are still there. */
+        private final Set<Object> kept;
+
+        // For each occurrence, its object (null if its identity does not matter) and its note.
+        private final List<@Nullable Identity> occurrences = new ArrayList<>();
+        private final List<Note> notes = new ArrayList<>();
+
+        private @Nullable NotedWriter writer;
+        private @Nullable Object behindAccessor;
+        private boolean isInitial;
+        private int depth;
+        private int visited;
+
+        /** The number of enclosing objects that were seen before. Their parts are not shared by being seen again. */
+        private int repeated;
+
+        FieldWalk(LiveState state, int index, Set<Object> kept) {
+            this.state = state;
+            this.index = index;
+            this.field = state.fields().get(index);
+            this.kept = kept;
+            this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
+        }
+
+        void run() {
+            if (purpose != Purpose.INSPECTION && field.codec().shape().isPlain()) {
+                return;
+            }
+            Packer out = Packer.discarding(this);
+            try {
+                state.write(out, index);
+            } catch (NotEncodableException e) {
+                if (purpose == Purpose.SNAPSHOT) {
+                    throw withStateAdvice(e);
+                }
+                if (purpose == Purpose.INSPECTION && !(e.getCause() instanceof Enough)) {
+                    StateFindings.addFailure(withStateAdvice(e));
+                }
+                occurrences.clear();
+            }
+        }
+
+        private NotEncodableException withStateAdvice(NotEncodableException e) {
+            return e.reason().equals(Packer.tooDeep().reason())
+                    ? new NotEncodableException(
+                            field.id(),
+                            e.reason() + ", through " + firstSteps(e.path()),
+                            "Refer to the other object by its key, or annotate " + field.id() + " with @ObjectGraph")
+                    : e;
+        }
+
+        private static String firstSteps(String path) {
+            return String.join(", ", Stream.of(path.split(": ", -1)).distinct().toList());
+        }
+
+        @Override
+        public void put(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
+            Object held = behindAccessor != null && size(behindAccessor) == size(value) ? behindAccessor : value;
+            behindAccessor = null;
+            if (purpose == Purpose.INSPECTION && ++visited > INSPECTED_MAX) {
+                throw new Enough();
+            }
+            if (purpose == Purpose.INSPECTION) {
+                trials.check(shape, value, report);
+            }
+            if (!Tracker.isOccurrence(shape, value)) {
+                descend(out, shape, value, initial);
+                return;
+            }
+            if (purpose == Purpose.SNAPSHOT && ++surveyed == BRIEF_MAX && StateFindings.addLarge(field.id())) {
+                throw new Enough();
+            }
+            boolean container = Shape.isContainer(shape);
+            Wrappers.Unwrapped unwrapped = container ? wrappers.unwrap(held) : new Wrappers.Unwrapped(value, List.of());
+            Object target = unwrapped.target();
+            if (depth == 0 && container && isConstant(shape, value, unwrapped)) {
+                return;
+            }
+            isInitial |= depth == 0 && value == initial;
+            boolean identified = hasIdentity(target, container);
+            Identity known = identified ? identities.get(target) : null;
+            Identity identity = known == null && identified ? new Identity() : known;
+            if (known == null && identity != null) {
+                identities.put(target, identity);
+            } else if (known != null && known.id == 0 && repeated == 0) {
+                known.id = ++ids;
+            }
+            // Another reference restores such an object with all its properties.
+            boolean restoredElsewhere = known != null || (kept.contains(target) && !(depth == 0 && value == initial));
+            Consumer<String> changes = restoredElsewhere ? finding -> {} : report;
+            Note note = container
+                    ? valueNotes.ofContainer(unwrapped, initialOf(value, initial), changes)
+                    : valueNotes.ofObject(shape, value, changes);
+            if (note == Note.NONE && held.getClass() != value.getClass()) {
+                // The tag in the encoding describes the result of the accessor.
+                String form = ContainerForms.of(target);
+                note = form == null ? note : Note.of(0, form);
+            }
+            if (container && known == null && purpose != Purpose.ROLLBACK && !hasPlainKeys(shape)) {
+                ValueNotes.checkKeys(
+                        target, purpose == Purpose.INSPECTION ? INSPECTED_MAX : Integer.MAX_VALUE, changes);
+            }
+            occurrences.add(identity);
+            notes.add(note);
+            repeated += known == null ? 0 : 1;
+            descend(out, note.has(Note.SUBCLASS) ? subclass(shape, value) : shape, value, initial);
+            repeated -= known == null ? 0 : 1;
+        }
+
+        @Override
+        public void behindAccessor(@Nullable Object held) {
+            behindAccessor = held;
+        }
+
+        @Override
+        public void nullOptional() {
+            report.accept("an Optional that is null becomes empty. Initialize it with Optional.empty()");
+        }
+
+        @Override
+        public void sharedInitials(List<Object> objects) {
+            sharedInitials.addAll(objects);
+        }
+
+        private void descend(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
+            boolean opaque =
+                    shape instanceof GraphShape || shape instanceof JsonShape || shape instanceof ValueCodecShape;
+            if (!opaque && (purpose == Purpose.INSPECTION || hasOccurrences(shape))) {
+                depth++;
+                shape.put(out, value, initial);
+                depth--;
+            }
+        }
+
+        private Shape<Object> subclass(Shape<Object> declared, Object value) {
+            String older = StateFindings.olderMember();
+            if (older != null && !state.subclasses().wereRestored()) {
+                throw new NotEncodableException(
+                        "",
+                        "an instance of the subclass " + value.getClass().getName() + ", which member " + older
+                                + " may not be able to restore",
+                        "Start that member with this release of Muster, or remove it");
+            }
+            return purpose == Purpose.ROLLBACK ? declared : state.subclasses().of(value.getClass());
+        }
+
+        /** Returns whether a state field is final and holds plain elements that cannot be changed through it. */
+        private boolean isConstant(Shape<Object> shape, Object value, Wrappers.Unwrapped unwrapped) {
+            boolean readOnly = unwrapped.readOnly()
+                    || ContainerForms.isImmutable(value)
+                    || (Wrappers.isWrapper(unwrapped.target()) && !Containers.isModifiable(value));
+            return readOnly && field.isFinal() && value == state.initial(index) && !hasOccurrences(shape);
+        }
+
+        private ValueNotes.Initial initialOf(Object value, @Nullable Object initial) {
+            if (initial == null) {
+                return new ValueNotes.Initial(null, false, false);
+            }
+            boolean refillable =
+                    value == initial || (depth == 0 ? state.hasOwnInitial(index) : !sharedInitials.contains(initial));
+            return new ValueNotes.Initial(wrappers.unwrap(initial), refillable, depth == 0);
+        }
+    }
+
+    private static int size(Object value) {
+        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> all ? all.size() : -1;
+    }
+
+    private static boolean hasIdentity(Object target, boolean container) {
+        return container
+                ? !ContainerForms.isImmutable(target)
+                : !target.getClass().isArray() || Array.getLength(target) > 0;
+    }
+
+    private static boolean hasPlainKeys(Shape<?> shape) {
+        return switch (shape) {
+            case CollectionShape collection -> collection.inner().isPlain();
+            case MapShape map -> map.key().isPlain();
+            default -> true;
+        };
+    }
+
+    /** Returns whether the parts of a shape's values may be occurrences. */
+    private static boolean hasOccurrences(Shape<?> shape) {
+        return switch (shape) {
+            case Scalar<?> scalar -> false;
+            case CollectionShape collection -> !collection.inner().isPlain();
+            case MapShape map -> !map.key().isPlain() || !map.inner().isPlain();
+            case ArrayShape array -> !array.inner().isPlain();
+            case AtomicShape atomic -> hasOccurrences(atomic.inner());
+            case ObjectShape object -> !object.members().arePlain();
+            default -> !shape.isPlain();
+        };
+    }
+}

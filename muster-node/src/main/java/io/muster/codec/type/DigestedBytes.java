@@ -1,0 +1,28 @@
+package io.muster.codec.type;
+
+import io.muster.codec.msgpack.Digests;
+
+/** An immutable value whose {@link io.muster.spi.ValueCodec} stores fixed bytes, and which remembers their digest. */
+public abstract class DigestedBytes {
+    /**
+     * The minimum length, in bytes, of an encoded value whose hash is cached. Hashing a shorter value is cheaper than a
+     * volatile write.
+     */
+    private static final int CACHED_LENGTH_MIN = 64;
+
+    private volatile long digest;
+
+    /** Creates an instance with no cached hash of its encoded bytes yet. */
+    protected DigestedBytes() {}
+
+    /** Returns the digest of this value's encoded bytes. */
+    public final long digestOf(byte[] encoded) {
+        if (encoded.length < CACHED_LENGTH_MIN) {
+            return Digests.of(encoded);
+        }
+        if (digest == 0) {
+            digest = Digests.of(encoded);
+        }
+        return digest;
+    }
+}

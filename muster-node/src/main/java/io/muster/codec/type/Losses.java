@@ -1,0 +1,145 @@
+package io.muster.codec.type;
+
+import io.muster.codec.msgpack.Unpacker;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the values that decoding on the current thread leaves out, because a class has no member for them. A value
+ * that is zero, null or empty is no loss, and neither is one whose member {@link io.muster.Dropped} names.
+ *
+ * <p>Open an instance in a {@code try}-with-resources statement. Instances can be nested; only the innermost records.
+ */
+public final class Losses implements AutoCloseable {
+
+    private static final int NAMES_MAX = 64;
+    private static final String OF_BEAN = " of a deleted bean";
+    private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
+
+    /** The encodings of nil, false, 0, an empty string, array, map and byte string, and both kinds of 0.0. */
+    private static final byte[][] EMPTY = {
+        {(byte) 0xc0},
+        {(byte) 0xc2},
+        {0},
+        {(byte) 0xa0},
+        {(byte) 0x90},
+        {(byte) 0x80},
+        {(byte) 0xc4, 0},
+        {(byte) 0xca, 0, 0, 0, 0},
+        {(byte) 0xcb, 0, 0, 0, 0, 0, 0, 0, 0}
+    };
+
+    private final @Nullable Losses outer = CURRENT.get();
+    private final boolean acceptsRenames;
+    private boolean inspectsJson;
+    // Almost every command loses nothing, and should not pay for a set.
+    private Set<String> names = Set.of();
+    private boolean warns;
+
+    private Losses(boolean acceptsRenames) {
+        this.acceptsRenames = acceptsRenames;
+    }
+
+    /** Starts to record. Decoding fails for the same data as it does otherwise, but logs no warning. */
+    public static Losses record() {
+        return open(new Losses(false));
+    }
+
+    /**
+     * Starts to record, and lets decoding accept data that suggests a rename: it has a member that the class lacks, and
+     * lacks one that the class has. The caller must judge the recorded losses instead.
+     */
+    public static Losses tolerate() {
+        return open(new Losses(true));
+    }
+
+    /**
+     * Like {@link #record}, and also records the properties that a JSON library ignores. That costs a second conversion
+     * of each value that is stored as JSON. A property is named as in {@code TypeOutline}.
+     */
+    public static Losses recordAlsoInJson() {
+        Losses losses = record();
+        losses.inspectsJson = true;
+        return losses;
+    }
+
+    /** Returns whether this recording includes the properties that a JSON library ignores. */
+    public boolean inspectsJson() {
+        return inspectsJson;
+    }
+
+    /** Starts to record, and leaves decoding as it is otherwise, including its warnings. */
+    public static Losses observe() {
+        Losses losses = new Losses(false);
+        losses.warns = true;
+        return open(losses);
+    }
+
+    boolean warns() {
+        return warns;
+    }
+
+    private static Losses open(Losses losses) {
+        CURRENT.set(losses);
+        return losses;
+    }
+
+    /** Returns the innermost recording of the current thread, or null. */
+    public static @Nullable Losses current() {
+        return CURRENT.get();
+    }
+
+    boolean acceptsRenames() {
+        return acceptsRenames;
+    }
+
+    /** Returns the name under which a field of a deleted bean is recorded. {@code field} is {@code Bean.field}. */
+    public static String ofBean(String field) {
+        return field + OF_BEAN;
+    }
+
+    /** Returns the name of the deleted bean that a loss belongs to, or null if its class still exists. */
+    public static @Nullable String beanOf(String loss) {
+        return loss.endsWith(OF_BEAN) ? loss.substring(0, loss.lastIndexOf('.')) : null;
+    }
+
+    /** Skips the next value, and records {@code member} on the current thread unless the value is empty. */
+    public static void skip(Unpacker in, String member) {
+        if (!skipsEmpty(in)) {
+            in.skip();
+            add(member);
+        }
+    }
+
+    /** Skips the next value if it is zero, null or empty, and returns whether it was. */
+    public static boolean skipsEmpty(Unpacker in) {
+        for (byte[] empty : EMPTY) {
+            if (in.skips(empty)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Records a loss on the current thread. Does nothing if no instance is open. */
+    public static void add(String member) {
+        Losses losses = CURRENT.get();
+        if (losses != null && losses.names.size() < NAMES_MAX) {
+            losses.names = losses.names.isEmpty() ? new TreeSet<>() : losses.names;
+            losses.names.add(member);
+        }
+    }
+
+    /** Returns the sorted names of the members whose values were left out, such as {@code Order.region}. */
+    public List<String> names() {
+        return List.copyOf(names);
+    }
+
+    @Override
+    @SuppressWarnings("ThreadLocalUsage") // Setting null is cheaper than a removal, and this runs for every command.
+    public void close() {
+        CURRENT.set(outer);
+    }
+}

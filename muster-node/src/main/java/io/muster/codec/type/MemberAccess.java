@@ -1,0 +1,146 @@
+package io.muster.codec.type;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cached method handles for the members of application classes. This class confines the handling of the
+ * {@code Throwable} that handles declare.
+ *
+ * <p>Each factory throws {@link InaccessibleObjectException} if the class's module is not open to Muster.
+ */
+public final class MemberAccess {
+    private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
+
+    private MemberAccess() {}
+
+    /** Reads one field or record component of an object. */
+    public interface Getter {
+        @Nullable
+        Object get(Object target);
+    }
+
+    /** Reads a member of the type {@code long}, also without boxing. */
+    public interface LongGetter extends Getter {
+        long unboxed(Object target);
+
+        @Override
+        default Object get(Object target) {
+            return unboxed(target);
+        }
+    }
+
+    /** Sets one field of an object. */
+    public interface Setter {
+        void set(Object target, @Nullable Object value);
+    }
+
+    /** Creates an object from constructor arguments. */
+    public interface Factory {
+        Object make(@Nullable Object... arguments);
+    }
+
+    /** A reflective lookup that may fail. */
+    private interface Find<A extends AccessibleObject> {
+        MethodHandle handle(A member) throws IllegalAccessException;
+    }
+
+    private static <A extends AccessibleObject> MethodHandle open(A member, Find<A> find) {
+        member.setAccessible(true);
+        try {
+            return find.handle(member);
+        } catch (IllegalAccessException e) {
+            throw new InaccessibleObjectException(member + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns a getter that reads a field, whatever its access modifier. */
+    public static Getter getter(Field field) {
+        return getter(open(field, LOOKUP::unreflectGetter));
+    }
+
+    /** Returns a getter that calls a method, whatever its access modifier. */
+    public static Getter getter(Method accessor) {
+        return getter(open(accessor, LOOKUP::unreflect));
+    }
+
+    private static LongGetter longGetter(MethodHandle handle) {
+        MethodHandle get = handle.asType(MethodType.methodType(long.class, Object.class));
+        return target -> {
+            try {
+                return (long) get.invokeExact(target);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
+    private static Getter getter(MethodHandle handle) {
+        if (handle.type().returnType() == long.class) {
+            return longGetter(handle);
+        }
+        MethodHandle get = handle.asType(MethodType.methodType(Object.class, Object.class));
+        return target -> {
+            try {
+                return (Object) get.invokeExact(target);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
+    /** Returns a setter that also sets final fields, which decoding must restore. */
+    public static Setter setter(Field field) {
+        MethodHandle set = open(field, LOOKUP::unreflectSetter)
+                .asType(MethodType.methodType(void.class, Object.class, Object.class));
+        return (target, value) -> {
+            try {
+                set.invokeExact(target, value);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
+    /** Returns a factory that calls a constructor, whatever its access modifier. */
+    public static Factory factory(Constructor<?> constructor) {
+        int count = constructor.getParameterCount();
+        MethodHandle make = open(constructor, LOOKUP::unreflectConstructor)
+                .asFixedArity()
+                .asType(MethodType.genericMethodType(count))
+                .asSpreader(Object[].class, count);
+        return arguments -> {
+            try {
+                return (Object) make.invokeExact(arguments);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
+    /** Returns a factory that calls a static method without parameters. */
+    public static Factory factory(Method method) {
+        MethodHandle make = open(method, LOOKUP::unreflect).asType(MethodType.genericMethodType(0));
+        return arguments -> {
+            try {
+                return (Object) make.invokeExact();
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        };
+    }
+
+    private static RuntimeException unchecked(Throwable e) {
+        if (e instanceof Error error) {
+            throw error;
+        }
+        return e instanceof RuntimeException runtime ? runtime : new IllegalStateException(e.toString(), e);
+    }
+}

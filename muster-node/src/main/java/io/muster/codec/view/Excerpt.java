@@ -1,0 +1,208 @@
+package io.muster.codec.view;
+
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.shape.GraphShape;
+import io.muster.codec.shape.JsonLikeShape;
+import io.muster.codec.shape.JsonShape;
+import io.muster.codec.shape.Members;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.Subclasses;
+import io.muster.codec.shape.ValueCodecShape;
+import io.muster.codec.state.ObjectState;
+import io.muster.codec.state.StateField;
+import io.muster.codec.type.Masks;
+import io.muster.json.JsonText;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the beginning of live values to a tree for JSON, with sensitive members masked. Unlike {@link JsonView}, it
+ * visits only what it shows, so a value may be huge or cyclic. Used by one thread, for one result.
+ */
+public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException> {
+    /** The maximum number of elements shown per collection when a replicated command is displayed as JSON. */
+    public static final int COMMAND_ELEMENTS = 100;
+
+    private static final int CHARACTERS_MAX = 256 << 10;
+    private static final int TEXT_MAX = 1000;
+    private static final int DEPTH_MAX = 12;
+    private static final int VALUE_COST = 8;
+    private static final String OMITTED = "...";
+    private static final String OPAQUE = "(not shown)";
+
+    private final int limit;
+    private final int textMax;
+    private final int depthMax;
+    private long budget;
+    private int depth;
+
+    /** Creates an excerpt that shows at most {@code limit} elements of each collection. */
+    public Excerpt(int limit) {
+        this(limit, TEXT_MAX, DEPTH_MAX, CHARACTERS_MAX);
+    }
+
+    private Excerpt(int limit, int textMax, int depthMax, long budget) {
+        this.limit = limit;
+        this.textMax = textMax;
+        this.depthMax = depthMax;
+        this.budget = budget;
+    }
+
+    /** Returns an excerpt that cuts no value that can be saved. */
+    static Excerpt uncut() {
+        return new Excerpt(Integer.MAX_VALUE, Integer.MAX_VALUE, 2 * Packer.DEPTH_MAX, Integer.MAX_VALUE);
+    }
+
+    /** Returns a tree of maps, lists and scalars as JSON. */
+    public static String json(@Nullable Object tree) {
+        return JsonText.write(tree);
+    }
+
+    /** Returns the placeholder text for omitted elements. */
+    public static String more(int count) {
+        return "(" + count + " more)";
+    }
+
+    /** Returns a replicated command as JSON for display, with large values shortened and sensitive ones masked. */
+    public static <T> String ofCommand(TypeCodec<T> codec, @Nullable T command) {
+        return json(new Excerpt(COMMAND_ELEMENTS).value(codec.shape(), command));
+    }
+
+    /** Returns the arguments of a call for display, by parameter name, shortened and with sensitive ones masked. */
+    public static Map<String, @Nullable Object> ofArguments(ArgumentsCodec codec, @Nullable Object[] arguments) {
+        Excerpt excerpt = new Excerpt(COMMAND_ELEMENTS);
+        List<Shape<Object>> shapes = codec.shapes();
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < shapes.size(); i++) {
+            tree.put(
+                    codec.name(i),
+                    codec.isSensitive(i, Masks.NONE) ? Masks.HIDDEN : excerpt.value(shapes.get(i), arguments[i]));
+        }
+        return tree;
+    }
+
+    /**
+     * Returns the values of an object's state fields for display, shortened and with sensitive ones masked. The keys
+     * have the form {@code owner.field}, and only those that start with {@code prefix}, ignoring case, are included.
+     */
+    public Map<String, @Nullable Object> fields(String owner, ObjectState state, Object instance, String prefix) {
+        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
+        for (StateField field : state.fields()) {
+            String name = owner + "." + field.names().current();
+            if (name.regionMatches(true, 0, prefix, 0, prefix.length())) {
+                shown.put(
+                        shown.containsKey(name) ? owner + "." + field.id() : name,
+                        field.sensitive() ? Masks.HIDDEN : value(field.codec().shape(), field.value(instance)));
+            }
+        }
+        return shown;
+    }
+
+    /** Converts a value to a JSON tree for display, truncating it if it is large. */
+    @Override
+    @Nullable
+    Object value(Shape<?> shape, @Nullable Object value) {
+        budget -= VALUE_COST;
+        if (value == null) {
+            return null;
+        }
+        if (budget <= 0 || depth == depthMax) {
+            return OMITTED;
+        }
+        depth++;
+        Object tree = visit(shape, value);
+        depth--;
+        return tree;
+    }
+
+    @Override
+    @Nullable
+    Object leaf(Shape<?> shape, Object value) {
+        return switch (shape) {
+            case JsonShape json -> value(JsonLikeShape.INSTANCE, new JsonView(Masks.NONE).tree(json, value, false));
+            case JsonLikeShape any -> untyped(value);
+            // The members of these two are unknown, and some may be sensitive.
+            case GraphShape graph -> OPAQUE;
+            case ValueCodecShape foreign -> OPAQUE;
+            default -> scalar(value);
+        };
+    }
+
+    private Object untyped(Object value) {
+        return switch (value) {
+            case Map<?, ?> map -> entries(JsonLikeShape.INSTANCE, JsonLikeShape.INSTANCE, map);
+            case Collection<?> list -> elements(JsonLikeShape.INSTANCE, list);
+            case String text -> scalar(text);
+            case Number number -> scalar(number);
+            case Boolean flag -> flag;
+            default -> OPAQUE;
+        };
+    }
+
+    private Object scalar(Object value) {
+        // The services keep the application's encoded values in byte arrays.
+        Object shown = value instanceof byte[] bytes ? "(" + bytes.length + " bytes)" : JsonScalars.show(value);
+        String text = shown.toString();
+        budget -= Math.min(text.length(), textMax);
+        return text.length() <= textMax ? shown : text.substring(0, textMax) + more(text.length() - textMax);
+    }
+
+    @Override
+    Object object(Shape<?> shape, Object value) {
+        Members members = Subclasses.shownMembers(shape, value);
+        Map<String, @Nullable Object> shown = new LinkedHashMap<>();
+        for (int i = 0; i < members.count(); i++) {
+            Members.Member member = members.member(i);
+            budget -= member.name().length() + VALUE_COST;
+            shown.put(
+                    member.name(),
+                    member.sensitive()
+                            ? Masks.HIDDEN
+                            : value(member.shape(), member.getter().get(value)));
+        }
+        return shown;
+    }
+
+    @Override
+    Object variant(Class<?> type, Shape<?> shape, Object value) {
+        budget -= type.getSimpleName().length() + VALUE_COST;
+        return JsonView.tagged(type, visit(shape, value));
+    }
+
+    @Override
+    Object elements(Shape<?> inner, Collection<?> all) {
+        Iterator<?> values = all.iterator();
+        int size = all.size();
+        List<@Nullable Object> shown = new ArrayList<>();
+        while (values.hasNext() && shown.size() < limit && budget > 0) {
+            shown.add(value(inner, values.next()));
+        }
+        if (shown.size() < size) {
+            shown.add(more(size - shown.size()));
+        }
+        return shown;
+    }
+
+    @Override
+    Object entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) {
+        List<List<@Nullable Object>> pairs = new ArrayList<>();
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            if (pairs.size() == limit || budget <= 0) {
+                pairs.add(Arrays.asList(OMITTED, more(map.size() - pairs.size())));
+                break;
+            }
+            pairs.add(Arrays.asList(value(key, entry.getKey()), value(inner, entry.getValue())));
+        }
+        Object shown = JsonView.byKey(pairs);
+        // Keys that are cut or not shown may be equal.
+        return shown instanceof Map<?, ?> object && object.size() < pairs.size() ? pairs : shown;
+    }
+}

@@ -1,0 +1,252 @@
+package io.muster.codec.view;
+
+import io.muster.codec.shape.ArrayShape;
+import io.muster.codec.shape.AtomicShape;
+import io.muster.codec.shape.CollectionShape;
+import io.muster.codec.shape.EnumShape;
+import io.muster.codec.shape.JsonLikeShape;
+import io.muster.codec.shape.JsonShape;
+import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.Members;
+import io.muster.codec.shape.ObjectShape;
+import io.muster.codec.shape.OptionalShape;
+import io.muster.codec.shape.RecordShape;
+import io.muster.codec.shape.Scalar;
+import io.muster.codec.shape.Scalars;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.SumShape;
+import io.muster.codec.shape.ValueCodecShape;
+import io.muster.codec.type.JsonLibraries;
+import io.muster.codec.type.Masks;
+import io.muster.json.JsonText;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts a tree of {@link JsonText} to a value of a type. Each refusal is an {@link IllegalArgumentException} with
+ * the path, such as {@code $.lines[0].quantity}. It does not quote the value, which may be sensitive.
+ */
+final class JsonInput {
+    private static final int NAME_MAX = 60;
+
+    private JsonInput() {}
+
+    static @Nullable Object value(Shape<?> shape, @Nullable Object tree, String path) {
+        if (shape instanceof OptionalShape<?> optional) {
+            Object inner = tree == null ? null : value(optional.inner(), tree, path);
+            return inner == null ? optional.empty() : optional.wrap().apply(inner);
+        }
+        if (shape instanceof Scalar<?> scalar) {
+            return tree == null && scalar.zero() == null ? null : scalar(scalar, tree, path);
+        }
+        return tree == null ? null : present(shape, tree, path);
+    }
+
+    private static @Nullable Object present(Shape<?> shape, Object tree, String path) {
+        return switch (shape) {
+            case RecordShape record -> {
+                @Nullable Object[] values = members(record.members(), tree, null, path);
+                yield checked(path, () -> record.make(values));
+            }
+            case ObjectShape object -> {
+                Object made = checked(path, object::make);
+                yield object.set(made, members(object.members(), tree, made, path));
+            }
+            case SumShape sum -> variant(sum, tree, path);
+            case EnumShape<?> constants -> choose(List.of(constants.type().getEnumConstants()), Enum::name, tree, path);
+            case AtomicShape atomic -> {
+                Object content = Objects.requireNonNull(value(atomic.inner(), tree, path));
+                yield checked(path, () -> atomic.create(content));
+            }
+            case ArrayShape array -> {
+                List<@Nullable Object> elements = elements(array.inner(), tree, path);
+                Object made = Array.newInstance(array.element(), elements.size());
+                for (int i = 0; i < elements.size(); i++) {
+                    Array.set(made, i, elements.get(i));
+                }
+                yield made;
+            }
+            case CollectionShape collection -> {
+                List<@Nullable Object> elements = elements(collection.inner(), tree, path);
+                Collection<Object> made = collection.missing();
+                checked(path, () -> made.addAll(elements));
+                yield made;
+            }
+            case MapShape map -> entries(map, tree, path);
+            case JsonShape json -> checked(path, () -> json.value(tree));
+            case JsonLikeShape any -> withDoubles(tree);
+            case ValueCodecShape foreign -> {
+                if (!(tree instanceof String text)) {
+                    throw expected(path, "a string with the bytes of its ValueCodec", tree);
+                }
+                yield checked(path, () -> foreign.codec().decode(UntypedJson.bytes(text)));
+            }
+            default -> throw new IllegalArgumentException(path + ": this type has no JSON form");
+        };
+    }
+
+    /**
+     * Replaces each {@code BigDecimal} in a tree with a {@code Double}, as JSON libraries do, unless that loses
+     * precision.
+     */
+    private static @Nullable Object withDoubles(@Nullable Object tree) {
+        if (tree instanceof Map<?, ?> map) {
+            Map<Object, @Nullable Object> members = new LinkedHashMap<>();
+            map.forEach((name, value) -> members.put(name, withDoubles(value)));
+            return members;
+        }
+        if (tree instanceof List<?> list) {
+            List<@Nullable Object> elements = new ArrayList<>();
+            list.forEach(element -> elements.add(withDoubles(element)));
+            return elements;
+        }
+        return tree instanceof BigDecimal number && JsonLibraries.fitsDoubles(number)
+                ? (Object) number.doubleValue()
+                : tree;
+    }
+
+    private static Object scalar(Scalar<?> shape, @Nullable Object tree, String path) {
+        JsonScalars.Form form = JsonScalars.form(Scalars.typeOf(shape));
+        if (form == null || tree == null || tree instanceof Map || tree instanceof List) {
+            throw expected(path, form == null ? "null" : form.expected(), tree);
+        }
+        try {
+            return form.parser().apply(tree.toString());
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(path + ": expected " + form.expected() + ". Correct the value");
+        }
+    }
+
+    /**
+     * Converts a JSON object to the field values of a class or record. A field that the JSON omits takes its value from
+     * {@code made}, a newly constructed instance. For a record, {@code made} is null.
+     */
+    private static @Nullable Object[] members(Members members, Object tree, @Nullable Object made, String path) {
+        if (!(tree instanceof Map<?, ?> given)) {
+            throw expected(path, "an object with the members " + members.currentNames(), tree);
+        }
+        for (Object name : given.keySet()) {
+            if (!members.currentNames().contains(String.valueOf(name))) {
+                throw new IllegalArgumentException(path + ": " + members.owner() + " has no member '" + shown(name)
+                        + "'. Remove it, or use one of " + members.currentNames());
+            }
+        }
+        @Nullable Object[] values = new @Nullable Object[members.count()];
+        for (int i = 0; i < values.length; i++) {
+            Members.Member member = members.member(i);
+            String at = path + "." + member.name();
+            Shape<?> shape = member.shape();
+            if (given.containsKey(member.name())) {
+                if (member.sensitive() && Masks.HIDDEN.equals(given.get(member.name()))) {
+                    throw new IllegalArgumentException(at + " is the mask of a sensitive value. Give the real value");
+                }
+                values[i] = value(shape, given.get(member.name()), at);
+            } else if (made != null) {
+                values[i] = member.getter().get(made);
+            } else if (shape instanceof Scalar<?> scalar && scalar.zero() != null) {
+                throw new IllegalArgumentException(at + " is missing, and a primitive cannot be null. Add it");
+            } else {
+                values[i] = shape.missing();
+            }
+        }
+        return values;
+    }
+
+    private static @Nullable Object variant(SumShape sum, Object tree, String path) {
+        if (!(tree instanceof Map<?, ?> given)) {
+            throw expected(path, "an object with the member \"" + JsonView.TYPE + "\"", tree);
+        }
+        Map<Object, @Nullable Object> body = new LinkedHashMap<>(given);
+        Class<?> type = choose(
+                sum.variants().keySet(), Class::getSimpleName, body.remove(JsonView.TYPE), path + "." + JsonView.TYPE);
+        boolean bare = body.size() == 1 && body.containsKey(JsonView.VALUE);
+        return value(Objects.requireNonNull(sum.variants().get(type)), bare ? body.get(JsonView.VALUE) : body, path);
+    }
+
+    /** Returns the choice that a JSON string names. Case is ignored unless that makes the name ambiguous. */
+    private static <T> T choose(Collection<T> choices, Function<T, String> name, @Nullable Object tree, String path) {
+        List<T> similar = new ArrayList<>();
+        for (T choice : choices) {
+            if (name.apply(choice).equals(tree)) {
+                return choice;
+            }
+            if (tree instanceof String text && name.apply(choice).equalsIgnoreCase(text)) {
+                similar.add(choice);
+            }
+        }
+        if (similar.size() != 1) {
+            throw new IllegalArgumentException(
+                    path + ": expected one of " + choices.stream().map(name).toList() + ". Use one of these names");
+        }
+        return similar.getFirst();
+    }
+
+    private static List<@Nullable Object> elements(Shape<?> inner, Object tree, String path) {
+        if (!(tree instanceof List<?> given)) {
+            throw expected(path, "an array", tree);
+        }
+        List<@Nullable Object> values = new ArrayList<>();
+        given.forEach(element -> values.add(value(inner, element, path + "[" + values.size() + "]")));
+        return values;
+    }
+
+    private static Object entries(MapShape shape, Object tree, String path) {
+        Map<Object, Object> made = shape.missing();
+        if (tree instanceof Map<?, ?> given) {
+            given.forEach((key, value) -> put(shape, made, key, value, path + "." + shown(key)));
+        } else if (tree instanceof List<?> pairs) {
+            for (int i = 0; i < pairs.size(); i++) {
+                if (!(pairs.get(i) instanceof List<?> pair) || pair.size() != 2) {
+                    throw expected(path, "an object, or an array of [key, value] pairs", tree);
+                }
+                put(shape, made, pair.get(0), pair.get(1), path + "[" + i + "]");
+            }
+        } else {
+            throw expected(path, "an object", tree);
+        }
+        return made;
+    }
+
+    @SuppressWarnings("NullAway") // a map that refuses null throws, which is reported
+    private static void put(
+            MapShape shape, Map<Object, Object> map, @Nullable Object key, @Nullable Object value, String path) {
+        Object typedKey = value(shape.key(), key, path);
+        Object typedValue = value(shape.inner(), value, path);
+        checked(path, () -> map.put(typedKey, typedValue));
+    }
+
+    private static Object checked(String path, Supplier<Object> application) {
+        try {
+            return application.get();
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(path + ": the type rejects the value: " + e, e);
+        }
+    }
+
+    private static String shown(@Nullable Object name) {
+        String text = String.valueOf(name);
+        return text.substring(0, Math.min(text.length(), NAME_MAX)).replaceAll("\\p{Cntrl}", "?");
+    }
+
+    private static IllegalArgumentException expected(String path, String what, @Nullable Object tree) {
+        String found =
+                switch (tree) {
+                    case null -> "null";
+                    case Map<?, ?> object -> "an object";
+                    case List<?> array -> "an array";
+                    case String text -> "a string";
+                    case Number number -> "a number";
+                    default -> "a boolean";
+                };
+        return new IllegalArgumentException(path + ": expected " + what + ", found " + found + ". Correct the value");
+    }
+}

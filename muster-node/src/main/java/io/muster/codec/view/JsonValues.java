@@ -1,0 +1,88 @@
+package io.muster.codec.view;
+
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.type.Masks;
+import io.muster.json.JsonText;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Shows encoded values and arguments as JSON with their sensitive members masked, and encodes values from JSON. */
+public final class JsonValues {
+    private static final int JSON_MAX = 4 << 20;
+
+    private JsonValues() {}
+
+    /**
+     * Returns an encoded value as compact JSON, with {@code "***"} in place of each sensitive field's value.
+     *
+     * @param sensitive the fields to mask in addition to the annotated ones, as returned by {@link
+     *     TypeCodec#sensitiveFields} for any version of the type
+     * @throws MalformedValueException if the bytes are not a value of the type
+     */
+    public static String toJson(TypeCodec<?> codec, byte[] encoded, Set<String> sensitive) {
+        return JsonText.write(new JsonView(new Masks(sensitive)).tree(codec.shape(), codec.decode(encoded), false));
+    }
+
+    /**
+     * Returns encoded arguments as a JSON object by parameter name.
+     *
+     * @param sensitive members and parameters to mask besides the annotated ones
+     * @throws MalformedValueException if the bytes are not arguments of the method
+     */
+    public static String toJson(ArgumentsCodec codec, byte[] encoded, Set<String> sensitive) {
+        Masks masks = new Masks(sensitive);
+        return JsonText.write(tree(codec, encoded, new JsonView(masks), masks));
+    }
+
+    /**
+     * Encodes a value that is given as JSON, in the form of {@link #toJson(TypeCodec, byte[], Set)}.
+     *
+     * @param json one document of at most 4,194,304 characters
+     * @throws IllegalArgumentException if it is not a value of the type; the message has the path and the remedy
+     */
+    @SuppressWarnings("unchecked") // built by the shape of T
+    public static <T> byte[] fromJson(TypeCodec<T> codec, String json) {
+        if (json.length() > JSON_MAX) {
+            throw new IllegalArgumentException("the JSON text has " + json.length() + " characters, and the limit is "
+                    + JSON_MAX + ". Pass a reference to the data");
+        }
+        try {
+            return codec.encode((T) JsonInput.value(codec.shape(), JsonText.parse(json, LinkedHashMap::new), "$"));
+        } catch (NotEncodableException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns the sensitive strings of at least four characters in an encoded value, longest first, for redacting
+     * messages. The list is empty if the bytes cannot be decoded.
+     */
+    public static List<String> secrets(TypeCodec<?> codec, byte[] encoded) {
+        return codec.sensitiveFields().isEmpty()
+                ? List.of()
+                : JsonView.secretsOf(view -> view.tree(codec.shape(), codec.decode(encoded), false));
+    }
+
+    /** Returns the sensitive strings in encoded arguments, like {@link #secrets(TypeCodec, byte[])}. */
+    public static List<String> secrets(ArgumentsCodec codec, byte[] encoded) {
+        return codec.sensitiveFields().isEmpty()
+                ? List.of()
+                : JsonView.secretsOf(view -> tree(codec, encoded, view, Masks.NONE));
+    }
+
+    private static Object tree(ArgumentsCodec codec, byte[] encoded, JsonView view, Masks masks) {
+        @Nullable Object[] values = codec.decode(encoded);
+        List<Shape<Object>> shapes = codec.shapes();
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < values.length; i++) {
+            tree.put(codec.name(i), view.tree(shapes.get(i), values[i], codec.isSensitive(i, masks)));
+        }
+        return tree;
+    }
+}

@@ -1,0 +1,184 @@
+package io.muster.codec.view;
+
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.shape.Members;
+import io.muster.codec.shape.ObjectShape;
+import io.muster.codec.shape.RecordShape;
+import io.muster.codec.shape.Scalar;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.Subclasses;
+import io.muster.codec.type.Masks;
+import io.muster.json.JsonText;
+import java.io.IOException;
+import java.io.Writer;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams live values as JSON, uncut and with sensitive members masked. The elements of an outermost map or collection
+ * have a line each. Used by one thread.
+ */
+class JsonWriter extends ValueWalk<Writer, IOException> {
+    private static final String REPEATED = "(repeated)";
+
+    private final Writer out;
+    /** The mutable objects that enclose the current value. */
+    private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The objects written since the current line has met a cycle. Following every path could take for ever. */
+    private @Nullable Set<Object> written;
+
+    private int depth;
+
+    /** Creates a writer that begins at a depth, which is 0 for the value of a field. */
+    JsonWriter(Writer out, int depth) {
+        this.out = out;
+        this.depth = depth;
+    }
+
+    final int depth() {
+        return depth;
+    }
+
+    @Override
+    Writer value(Shape<?> shape, @Nullable Object value) throws IOException {
+        if (value == null) {
+            return out.append("null");
+        }
+        if (depth > 2 * Packer.DEPTH_MAX) {
+            throw Packer.tooDeep();
+        }
+        return visit(shape, value);
+    }
+
+    private void nested(Shape<?> shape, @Nullable Object value) throws IOException {
+        depth++;
+        value(shape, value);
+        depth--;
+    }
+
+    @Override
+    Writer leaf(Shape<?> shape, Object value) throws IOException {
+        return tree(
+                shape instanceof Scalar
+                        ? JsonScalars.show(value)
+                        : Excerpt.uncut().value(shape, value));
+    }
+
+    final Writer tree(@Nullable Object tree) throws IOException {
+        return out.append(JsonText.write(tree));
+    }
+
+    @Override
+    Writer variant(Class<?> type, Shape<?> shape, Object value) throws IOException {
+        return shape instanceof RecordShape || shape instanceof ObjectShape
+                ? members(type.getSimpleName(), shape, value)
+                : tree(Excerpt.uncut().variant(type, shape, value));
+    }
+
+    @Override
+    Writer object(Shape<?> shape, Object value) throws IOException {
+        return members(null, shape, value);
+    }
+
+    private Writer members(@Nullable String type, Shape<?> shape, Object value) throws IOException {
+        boolean mutable = shape instanceof ObjectShape;
+        if (mutable && !enter(value)) {
+            return tree(REPEATED);
+        }
+        Members members = Subclasses.shownMembers(shape, value);
+        out.write('{');
+        if (type != null) {
+            name(JsonView.TYPE);
+            tree(type);
+        }
+        for (int i = 0; i < members.count(); i++) {
+            Members.Member member = members.member(i);
+            out.write(i > 0 || type != null ? "," : "");
+            name(member.name());
+            if (member.sensitive()) {
+                tree(Masks.HIDDEN);
+            } else {
+                nested(member.shape(), member.getter().get(value));
+            }
+        }
+        if (mutable) {
+            enclosing.remove(value);
+        }
+        return out.append('}');
+    }
+
+    private boolean enter(Object value) {
+        if (enclosing.contains(value)) {
+            written = written == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : written;
+            return false;
+        }
+        return (written == null || written.add(value)) && enclosing.add(value);
+    }
+
+    final void name(String name) throws IOException {
+        tree(name);
+        out.write(':');
+    }
+
+    @Override
+    Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
+        out.write('[');
+        boolean first = true;
+        for (Object element : values) {
+            separate(first);
+            first = false;
+            nested(inner, element);
+        }
+        return out.append(']');
+    }
+
+    @Override
+    final Writer entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) throws IOException {
+        return pairs(key, inner, map, hasNames(key, map));
+    }
+
+    /** Writes a map as an object if its keys can be {@code names}, and otherwise as an array of pairs. */
+    Writer pairs(Shape<?> key, Shape<?> inner, Map<?, ?> map, boolean names) throws IOException {
+        out.write(names ? '{' : '[');
+        boolean first = true;
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            separate(first);
+            first = false;
+            if (names) {
+                name(JsonScalars.show(entry.getKey()).toString());
+            } else {
+                out.write('[');
+                nested(key, entry.getKey());
+                out.write(',');
+            }
+            nested(inner, entry.getValue());
+            out.write(names ? "" : "]");
+        }
+        return out.append(names ? '}' : ']');
+    }
+
+    private static boolean hasNames(Shape<?> key, Map<?, ?> map) {
+        try {
+            return FieldView.isPlain(key) && !map.containsKey(null);
+        } catch (NullPointerException refusesNull) {
+            return true;
+        }
+    }
+
+    /** Begins an element, or a field at depth 0. */
+    final void separate(boolean first) throws IOException {
+        out.write(first ? "" : ",");
+        if (depth == 0) {
+            written = null;
+            newLine();
+        }
+    }
+
+    void newLine() throws IOException {
+        out.write('\n');
+    }
+}

@@ -1,0 +1,28 @@
+package io.muster.codec.view;
+
+import io.muster.codec.state.ObjectState;
+import io.muster.codec.state.StateField;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * A bean or a state machine, as an administrator sees it. The caller must prevent changes to the instance while it
+ * uses the fields.
+ *
+ * @param name the name of the bean, or the simple name of the state machine's class
+ * @param state the fields that Muster saves
+ * @param instance the replica's instance
+ */
+public record StateObject(String name, ObjectState state, Object instance) {
+    /** Returns the fields by name. If a class and its superclass use one name, the second has its class as a prefix. */
+    public Map<String, FieldView> fields() {
+        Map<String, FieldView> views = new LinkedHashMap<>();
+        for (StateField field : state.fields()) {
+            String simple = field.names().current();
+            views.put(
+                    views.containsKey(simple) ? field.id() : simple,
+                    FieldView.of(field, field.codec().shape(), field.value(instance)));
+        }
+        return views;
+    }
+}

@@ -1,0 +1,177 @@
+package io.muster.codec.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.LargeMap;
+import io.muster.codec.Codecs;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A state that is loaded from a baseline and its changes must equal the one that they were taken from. */
+class MapBaselineTest {
+    private static final int KEYS = 3_000;
+
+    record Row(String text, int version) {}
+
+    static final class Maps {
+        final Map<Integer, Row> large = new LargeMap<>();
+        final Map<Integer, Row> hashed = new HashMap<>();
+        final Map<Integer, Row> linked = new LinkedHashMap<>();
+        final Map<Integer, Row> sorted = new TreeMap<>(Comparator.reverseOrder());
+        final Map<Integer, Row> recent = new LinkedHashMap<>(16, 0.75f, true);
+        Map<Integer, Row> replaced = new HashMap<>();
+        Map<Integer, Row> alias;
+        int writes;
+
+        List<Map<Integer, Row>> all() {
+            return List.of(large, hashed, linked, sorted, recent, replaced);
+        }
+    }
+
+    private final Maps donor = new Maps();
+    private final Maps target = new Maps();
+    private final LiveState from = stateOf(donor);
+    private final LiveState to = stateOf(target);
+
+    private static LiveState stateOf(Maps maps) {
+        return ObjectState.find(new Codecs(), Maps.class, field -> true, "").of(maps);
+    }
+
+    private Baseline fill(List<Map<Integer, Row>> maps) {
+        for (int key = 0; key < KEYS; key++) {
+            for (Map<Integer, Row> map : maps) {
+                map.put(key, new Row("row " + key, 0));
+            }
+        }
+        return MapBaseline.of(new TreeMap<>(Map.of("maps", from)));
+    }
+
+    /** Copies the baseline and then the changes, and returns the size of the latter. */
+    private int transfer(Baseline baseline) throws IOException {
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        baseline.write(copy);
+        Baseline.Copy loaded = MapBaseline.load(new ByteArrayInputStream(copy.toByteArray()), Map.of("maps", to));
+        Packer changes = new Packer();
+        baseline.saveChanges(() -> from.write(changes));
+        loaded.loadChanges(() -> to.read(new Unpacker(changes.toByteArray())));
+        for (int i = 0; i < donor.all().size(); i++) {
+            Map<Integer, Row> expected = donor.all().get(i);
+            assertEquals(new TreeMap<>(expected), new TreeMap<>(target.all().get(i)));
+            if (expected.getClass() != HashMap.class) {
+                assertEquals(
+                        List.copyOf(expected.keySet()),
+                        List.copyOf(target.all().get(i).keySet()),
+                        "map " + i);
+            }
+        }
+        assertEquals(donor.writes, target.writes);
+        return changes.size();
+    }
+
+    private static void change(Map<Integer, Row> map, Random random) {
+        int key = random.nextInt(KEYS + 200);
+        switch (random.nextInt(6)) {
+            case 0 -> map.remove(key);
+            case 1 -> map.computeIfPresent(key, (same, row) -> new Row(row.text, row.version + 1));
+            case 2 -> {
+                Row row = map.remove(key);
+                map.put(key, row);
+            }
+            case 3 -> map.keySet().removeIf(each -> each == key);
+            case 4 ->
+                map.entrySet().stream()
+                        .filter(each -> each.getKey() == key)
+                        .forEach(each -> each.setValue(new Row("set", key)));
+            default -> map.put(key, new Row("put", key));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void contentAndOrderSurviveRandomChanges(int seed) throws IOException {
+        Baseline baseline = fill(donor.all());
+        Random random = new Random(seed);
+        for (; donor.writes < 150 * seed; donor.writes++) {
+            donor.all().forEach(map -> change(map, random));
+        }
+        transfer(baseline);
+    }
+
+    @Test
+    void theChangesDoNotGrowWithTheMaps() throws IOException {
+        List<Map<Integer, Row>> maps = List.of(donor.large, donor.hashed, donor.linked, donor.sorted);
+        Baseline baseline = fill(maps);
+        Random random = new Random(1);
+        for (int i = 0; i < 10; i++) {
+            maps.forEach(map -> change(map, random));
+        }
+        int bytes = transfer(baseline);
+        assertTrue(bytes < 2_000, bytes + " bytes");
+    }
+
+    @Test
+    void aMapThatWasClearedReplacedOrSharedIsSentWhole() throws IOException {
+        Baseline baseline = fill(donor.all());
+        donor.large.clear();
+        donor.large.put(1, new Row("only", 1));
+        donor.replaced = new TreeMap<>(Map.of(2, new Row("other", 2)));
+        donor.alias = donor.linked;
+        donor.linked.remove(7);
+        transfer(baseline);
+        assertSame(target.linked, target.alias);
+    }
+
+    @Test
+    void aSnapshotBetweenBaselineAndChangesDisturbsNeither() throws IOException {
+        Baseline baseline = fill(List.of(donor.large));
+        donor.large.remove(1);
+        Map<Integer, Row> view = ((LargeMap<Integer, Row>) donor.large).freeze();
+        donor.large.remove(2);
+        transfer(baseline);
+        assertEquals(KEYS - 1, new HashMap<>(view).size());
+    }
+
+    @Test
+    void changesAreRefusedWithoutTheirBaseline() throws IOException {
+        Packer changes = new Packer();
+        fill(donor.all()).saveChanges(() -> from.write(changes));
+        assertThrows(MalformedValueException.class, () -> to.read(new Unpacker(changes.toByteArray())));
+    }
+
+    @Test
+    void aSmallStateHasNoBaseline() {
+        assertNull(fill(List.of()));
+    }
+
+    @Test
+    void aFrozenDigestIsThatOfItsMoment() {
+        ObjectState fields = ObjectState.find(new Codecs(), Maps.class, field -> true, "");
+        IntStream.range(0, 50_000).forEach(key -> donor.large.put(key, new Row("", key)));
+        long digest = fields.digest(donor);
+        assertTrue(fields.isHashedLater(donor));
+        LongSupplier frozen = fields.freezeDigest(donor);
+        donor.large.remove(5);
+        donor.writes++;
+        assertEquals(digest, frozen.getAsLong());
+    }
+}
