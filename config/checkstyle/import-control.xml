@@ -17,9 +17,10 @@
   <!-- Every layer reads its configuration through typed keys. -->
   <allow pkg="io.muster.config"/>
   <allow class="io.muster.spi.ConfigKey"/>
-  <!-- JSON text, back-off and the differences between platforms have one implementation each, which uses only the JDK. -->
+  <!-- JSON text, error codes, back-off and the differences between platforms have one implementation each, which uses only the JDK. -->
   <allow pkg="io.muster.platform"/>
   <allow pkg="io.muster.json"/>
+  <allow pkg="io.muster.codes"/>
   <allow class="io.muster.duty.ExponentialBackoff"/>
   <!-- The API may use only its service interfaces. -->
   <allow pkg="io.muster.(spi|read)" regex="true" exact-match="true" local-only="true"/>

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ public class ApplicationFailedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0112";
+    public static final String CODE = NodeCodes.APPLICATION_FAILED;
 
     private final String className;
 

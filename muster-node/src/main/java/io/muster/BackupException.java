@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a snapshot or backup cannot be taken, or a backup cannot be restored. The call has changed no state. */
@@ -9,14 +10,14 @@ public class BackupException extends MusterException {
     /** The reasons why a snapshot, backup or restore can fail. */
     public enum Reason {
         /** The deadline passed or an I/O operation failed. A retry can succeed. */
-        FAILED("MUSTER-0750"),
+        FAILED(NodeCodes.BACKUP_FAILED),
         /** The data is not a complete and intact backup. */
-        DAMAGED("MUSTER-0751"),
+        DAMAGED(NodeCodes.BACKUP_DAMAGED),
         /**
          * The snapshot, backup or restore is not possible as requested. For example, the group cannot be snapshotted,
          * or no key decrypts the backup.
          */
-        REFUSED("MUSTER-0752");
+        REFUSED(NodeCodes.BACKUP_REFUSED);
 
         private final String code;
 

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import io.muster.platform.FileRetries;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -93,7 +94,10 @@ final class BackupFiles {
                 }
             }
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0750 wrote " + fresh + ", but cannot delete the old backups beside it", e);
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.BACKUP_FAILED + " wrote " + fresh + ", but cannot delete the old backups beside it",
+                    e);
         }
     }
 }

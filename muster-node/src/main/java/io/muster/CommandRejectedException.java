@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ public class CommandRejectedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0111";
+    public static final String CODE = NodeCodes.COMMAND_REJECTED;
 
     private final Reason reason;
 

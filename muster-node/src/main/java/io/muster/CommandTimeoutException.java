@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ public class CommandTimeoutException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0105";
+    public static final String CODE = NodeCodes.COMMAND_TIMEOUT;
 
     /**
      * Creates an exception for a write that timed out.

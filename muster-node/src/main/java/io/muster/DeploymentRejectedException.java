@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import java.util.List;
 
 /**
@@ -10,7 +11,7 @@ public class DeploymentRejectedException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-1000";
+    public static final String CODE = NodeCodes.DEPLOYMENT_REJECTED;
 
     private final String[] problems;
 

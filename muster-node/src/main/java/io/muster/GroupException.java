@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class GroupException extends MusterException {
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0607";
+    public static final String CODE = NodeCodes.NO_SUCH_GROUP;
 
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ public class IdempotencyConflictException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0110";
+    public static final String CODE = NodeCodes.IDEMPOTENCY_CONFLICT;
 
     /**
      * Creates an exception for an idempotency key that was already used for a different command.

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.DeploymentErrors;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.NodeFactory;
 import java.util.ArrayList;
@@ -57,8 +58,8 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
         }
         services.forEach((name, handler) -> {
             if (all.putIfAbsent(name, handler) != null) {
-                throw new DeploymentRejectedException(
-                        List.of("MUSTER-1015 group '" + name + "': a service needs this name; rename the group"));
+                throw new DeploymentRejectedException(List.of(DeploymentErrors.GROUP_NAME + " group '" + name
+                        + "': a service needs this name; rename the group"));
             }
         });
         return all;
@@ -71,13 +72,13 @@ record Machines(Map<String, CommandHandler> groups, Map<String, Supplier<Command
             Map<String, CommandHandler> handlers,
             List<String> problems) {
         if (!name.matches(MusterNode.GROUP_NAME) || name.equals(RESERVED)) {
-            problems.add("MUSTER-1015 group '" + name + "': the name must match " + MusterNode.GROUP_NAME
-                    + " and must not be " + RESERVED);
+            problems.add(DeploymentErrors.GROUP_NAME + " group '" + name + "': the name must match "
+                    + MusterNode.GROUP_NAME + " and must not be " + RESERVED);
         }
         try {
             handlers.put(name, state instanceof StateMachine<?, ?> m ? factory.typed(m) : (CommandHandler) state);
         } catch (IllegalArgumentException e) {
-            problems.add("MUSTER-1201 group '" + name + "': " + e.getMessage());
+            problems.add(DeploymentErrors.SIGNATURE_NOT_ENCODABLE + " group '" + name + "': " + e.getMessage());
         }
     }
 }

@@ -1,12 +1,14 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
+
 /**
  * Thrown when a membership change or leadership transfer fails. The outcome is definite and nothing was started, except
  * for {@link Reason#UNFINISHED}. Whether a retry can succeed depends on the {@link #reason}.
  */
 public class MembershipException extends MusterException {
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0601";
+    public static final String CODE = NodeCodes.MEMBERSHIP_UNCHANGED;
 
     private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ public class NotLeaderException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0101";
+    public static final String CODE = NodeCodes.NOT_LEADER;
 
     private final @Nullable String leaderId;
     private final @Nullable String address;

@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ public class NotReadyException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0103";
+    public static final String CODE = NodeCodes.NOT_READY;
 
     private final ClusterStatus.Phase phase;
 

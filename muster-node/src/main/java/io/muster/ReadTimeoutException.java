@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -8,7 +9,7 @@ public class ReadTimeoutException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0108";
+    public static final String CODE = NodeCodes.READ_TIMEOUT;
 
     /**
      * Creates an exception for a read that timed out.

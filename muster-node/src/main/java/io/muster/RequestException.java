@@ -1,5 +1,7 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
+
 /**
  * Thrown when a {@linkplain Requests request} to a node fails. The outcome is definite if the handler was not called,
  * and unknown otherwise.
@@ -8,7 +10,7 @@ public class RequestException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0710";
+    public static final String CODE = NodeCodes.REQUEST_FAILED;
 
     /** The reasons why a request to a node can fail. */
     public enum Reason {

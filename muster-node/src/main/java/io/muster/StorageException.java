@@ -1,5 +1,6 @@
 package io.muster;
 
+import io.muster.codes.NodeCodes;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,11 +19,11 @@ public class StorageException extends MusterException {
     /** The kind of storage failure. */
     public enum Reason {
         /** The disk has no space left. */
-        DISK_FULL("MUSTER-0201"),
+        DISK_FULL(NodeCodes.DISK_FULL),
         /** A write or fsync failed, and the log is no longer used. */
-        FAILED("MUSTER-0202"),
+        FAILED(NodeCodes.LOG_FAILED),
         /** A durable record fails its checksum. */
-        CORRUPT("MUSTER-0203");
+        CORRUPT(NodeCodes.LOG_DAMAGED);
 
         private final String code;
 

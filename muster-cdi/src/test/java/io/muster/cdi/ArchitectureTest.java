@@ -63,6 +63,7 @@ class ArchitectureTest {
                     type -> within(type, "io.muster")
                             && !isApi(type)
                             && !isPortOfStorage(type)
+                            && !within(type, "io.muster.codes")
                             && !within(type, "io.muster.platform")));
 
     /** The released classes that are exempt are explained in {@code import-control.xml}. */

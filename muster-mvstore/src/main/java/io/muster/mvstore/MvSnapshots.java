@@ -1,5 +1,6 @@
 package io.muster.mvstore;
 
+import io.muster.codes.NodeCodes;
 import io.muster.log.FileDevice;
 import io.muster.log.LogOwner;
 import io.muster.log.NoSpaceException;
@@ -287,7 +288,7 @@ final class MvSnapshots implements SnapshotStore {
             });
             return true;
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 cannot delete an old snapshot: " + e.getMessage());
+            LOG.log(Level.WARNING, NodeCodes.LOG_FAILED + " cannot delete an old snapshot: " + e.getMessage());
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.muster.auth;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.GuardedCalls;
 import io.muster.raft.Payload;
 import io.muster.spi.PeerAuthenticator;
@@ -111,7 +112,7 @@ final class AuthenticatorChain {
 
     private void report(Guarded authenticator, Throwable failure) {
         if (warning() == null) {
-            String text = "MUSTER-0727 the authenticator "
+            String text = NodeCodes.AUTHENTICATOR_FAILED + " the authenticator "
                     + authenticator.code().getClass().getName() + " failed ("
                     + authenticator.calls().describe(failure) + "): repair it before the accepted tickets expire";
             warning = new Warning(text, System.nanoTime());

@@ -1,6 +1,7 @@
 package io.muster.auth;
 
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClientIds;
 import io.muster.config.SecurityKeys;
 import io.muster.spi.PeerAuthenticator;
@@ -146,7 +147,9 @@ public final class PeerAuthentication {
     }
 
     private void reportOwn(@Nullable String reason) {
-        String text = reason == null ? null : "MUSTER-0726 the ticket of node " + nodeId + " is not valid: " + reason;
+        String text = reason == null
+                ? null
+                : NodeCodes.TICKET_NOT_VALID + " the ticket of node " + nodeId + " is not valid: " + reason;
         if (text != null && ownRefusal == null) {
             System.getLogger("io.muster.auth").log(Level.WARNING, text);
         }
@@ -165,7 +168,8 @@ public final class PeerAuthentication {
 
     /** Returns the current authentication warnings for the operator. */
     public Stream<String> warnings() {
-        String optional = "MUSTER-0731 muster.auth.tickets is optional, so nodes without a valid ticket can still"
+        String optional = NodeCodes.TICKETS_NOT_ENFORCED
+                + " muster.auth.tickets is optional, so nodes without a valid ticket can still"
                 + " connect. Remove the key once all nodes have tickets";
         return Stream.concat(
                 Stream.of(required ? null : optional, ownRefusal, chain.warning())

@@ -1,5 +1,6 @@
 package io.muster.auth;
 
+import io.muster.codes.NodeCodes;
 import io.muster.platform.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,7 +67,7 @@ final class ReloadedFile<T> {
             content = read(content);
             warning = null;
         } catch (JwtException e) {
-            String text = "MUSTER-0725 " + e.getMessage() + ". Its previous content stays in use";
+            String text = NodeCodes.FILE_NOT_RELOADED + " " + e.getMessage() + ". Its previous content stays in use";
             if (!text.equals(warning)) {
                 System.getLogger("io.muster.auth").log(Level.WARNING, text);
             }

@@ -1,5 +1,6 @@
 package io.muster.auth;
 
+import io.muster.codes.NodeCodes;
 import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.spi.PeerAuthenticator.Refused;
 import io.muster.spi.PeerAuthenticator.Verdict;
@@ -39,7 +40,8 @@ final class TicketCheck {
                 verdict = next;
             } else if (verdict == null) {
                 // The peer reads this, and the exception may have details that it must not see.
-                verdict = new Refused("an authenticator failed: see MUSTER-0727 in the log of the refusing node");
+                verdict = new Refused("an authenticator failed: see " + NodeCodes.AUTHENTICATOR_FAILED
+                        + " in the log of the refusing node");
             }
         });
     }

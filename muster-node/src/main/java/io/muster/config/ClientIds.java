@@ -1,5 +1,6 @@
 package io.muster.config;
 
+import io.muster.codes.ConfigCodes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
@@ -33,7 +34,7 @@ public final class ClientIds {
         String name = nameOf(id);
         if (!ConfigText.validId(name) || (isClient(id) && !ConfigText.validId(id.substring(name.length() + 1)))) {
             values.error(
-                    1504,
+                    ConfigCodes.NO_NODE_ID,
                     ClusterKeys.NODE_ID,
                     "'" + ConfigText.shown(id) + "' is not a valid name of a client: use 1 to 128 letters, digits, '.',"
                             + " '_' or '-', or remove the key");

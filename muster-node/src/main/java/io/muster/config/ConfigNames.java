@@ -1,6 +1,7 @@
 package io.muster.config;
 
 import io.muster.ConfigKeys;
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.util.Arrays;
 import java.util.Collection;
@@ -99,7 +100,7 @@ final class ConfigNames {
             ConfigKey<?> credential = SecurityRules.lacksTlsChoice(values) ? meantSecurityKey(bare) : null;
             if (credential != null) {
                 values.error(
-                        1501,
+                        ConfigCodes.UNKNOWN_KEY,
                         name,
                         "unknown name, did you mean "
                                 + (bare.contains(".") ? credential.name() : ConfigValues.variable(credential))
@@ -202,9 +203,9 @@ final class ConfigNames {
 
     private void report(String name, String text, boolean warn) {
         if (warn) {
-            values.warning(1501, name, text);
+            values.warning(ConfigCodes.UNKNOWN_KEY, name, text);
         } else {
-            values.error(1501, name, text + "; remove it, or set muster.config.unknown=warn");
+            values.error(ConfigCodes.UNKNOWN_KEY, name, text + "; remove it, or set muster.config.unknown=warn");
         }
     }
 

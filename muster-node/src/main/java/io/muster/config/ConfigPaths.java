@@ -1,6 +1,7 @@
 package io.muster.config;
 
 import io.muster.ConfigKeys;
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.net.URI;
 import java.nio.file.Files;
@@ -51,7 +52,7 @@ public final class ConfigPaths {
                 || VARIABLE.matcher(clean).find();
         if (rewritten && literal != null && holdsData(literal)) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     key.name(),
                     "'" + ConfigText.shown(typed) + "' is taken literally, because " + literal.toAbsolutePath()
                             + " holds this node's data. Stop the node, move the data and correct the value");
@@ -87,7 +88,7 @@ public final class ConfigPaths {
         String typed = typed(key, clean);
         if (!typed.equals(clean) && directory != null && holdsData(directory)) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     key.name(),
                     "'" + ConfigText.shown(typed) + "' is taken literally, because the data directory may have been"
                             + " created with that name. Write '" + ConfigText.shown(clean)
@@ -97,7 +98,9 @@ public final class ConfigPaths {
         warnOfComment(key, typed, clean);
         if (clean.contains("$")) {
             values.warning(
-                    1510, key.name(), "'" + ConfigText.shown(clean) + "' is taken literally: '$' is not expanded");
+                    ConfigCodes.QUESTIONABLE,
+                    key.name(),
+                    "'" + ConfigText.shown(clean) + "' is taken literally: '$' is not expanded");
         }
         return clean;
     }
@@ -115,7 +118,7 @@ public final class ConfigPaths {
     private void warnOfComment(ConfigKey<?> key, String typed, String clean) {
         if (typed.contains("#") && !clean.contains("#")) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     key.name(),
                     "'" + ConfigText.shown(typed) + "' is read as '" + ConfigText.shown(clean)
                             + "'. Put a comment on its own line, or quote a value that contains '#'");
@@ -140,7 +143,7 @@ public final class ConfigPaths {
             Matcher variable = VARIABLE.matcher(path);
             if (variable.find()) {
                 values.error(
-                        1502,
+                        ConfigCodes.BAD_VALUE,
                         key,
                         "'" + ConfigText.shown(text) + "' contains a variable that was not expanded: write the full"
                                 + " path, ~/ for the home directory, or ${NAME} in MicroProfile Config");
@@ -149,7 +152,7 @@ public final class ConfigPaths {
             return path.startsWith("~") ? Path.of(System.getProperty("user.home"), path.substring(1)) : Path.of(path);
         } catch (IllegalArgumentException e) {
             String reason = e instanceof InvalidPathException invalid ? invalid.getReason() : "use file:///path";
-            values.error(1502, key, "'" + ConfigText.shown(text) + "' is not a valid path: " + reason);
+            values.error(ConfigCodes.BAD_VALUE, key, "'" + ConfigText.shown(text) + "' is not a valid path: " + reason);
             return null;
         }
     }

@@ -3,6 +3,7 @@ package io.muster.config;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.Preset;
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -104,19 +105,22 @@ public final class ConfigReader {
                 list.add(peer);
                 if (peer.id() != null && seen.put("id " + peer.id(), part) != null) {
                     values.error(
-                            1505, ClusterKeys.PEERS, "node id '" + peer.id() + "' is listed twice: ids must be unique");
+                            ConfigCodes.BAD_PEERS,
+                            ClusterKeys.PEERS,
+                            "node id '" + peer.id() + "' is listed twice: ids must be unique");
                 }
                 if (seen.put("at " + peer.address(), part) != null) {
-                    values.error(1505, ClusterKeys.PEERS, "address " + peer.address() + " is listed twice");
+                    values.error(
+                            ConfigCodes.BAD_PEERS, ClusterKeys.PEERS, "address " + peer.address() + " is listed twice");
                 }
             } catch (IllegalArgumentException e) {
-                values.error(1505, ClusterKeys.PEERS, String.valueOf(e.getMessage()));
+                values.error(ConfigCodes.BAD_PEERS, ClusterKeys.PEERS, String.valueOf(e.getMessage()));
             }
         }
         String dns = values.explicit(ClusterKeys.DISCOVERY_DNS);
         if (dns != null && !ConfigText.validHost(dns)) {
             values.error(
-                    1502,
+                    ConfigCodes.BAD_VALUE,
                     ClusterKeys.DISCOVERY_DNS,
                     "'" + ConfigText.shown(dns) + "' is not a DNS name: give one name");
         }
@@ -132,7 +136,7 @@ public final class ConfigReader {
         String host = values.text(ClusterKeys.NODE_HOST);
         if (!ConfigText.validHost(host)) {
             values.error(
-                    1502,
+                    ConfigCodes.BAD_VALUE,
                     ClusterKeys.NODE_HOST,
                     "'" + ConfigText.shown(host)
                             + "' is not a host: use a name or an address, without port or brackets");
@@ -163,7 +167,7 @@ public final class ConfigReader {
             return own.port();
         }
         values.warning(
-                1510,
+                ConfigCodes.QUESTIONABLE,
                 ClusterKeys.NODE_PORT.name(),
                 "this node binds port " + port + ", but muster.peers lists it at " + ConfigText.shown(own.address())
                         + ". Set muster.node.port=" + own.port() + ", unless that port is forwarded");
@@ -174,7 +178,7 @@ public final class ConfigReader {
         try {
             return ConfigText.labels(values.list(ClusterKeys.NODE_LABELS));
         } catch (IllegalArgumentException e) {
-            values.error(1502, ClusterKeys.NODE_LABELS, String.valueOf(e.getMessage()));
+            values.error(ConfigCodes.BAD_VALUE, ClusterKeys.NODE_LABELS, String.valueOf(e.getMessage()));
             return List.of();
         }
     }
@@ -188,7 +192,7 @@ public final class ConfigReader {
         if (raw == null) {
             if (!peers.single()) {
                 values.error(
-                        1504,
+                        ConfigCodes.NO_NODE_ID,
                         ClusterKeys.NODE_ID,
                         "not set: with " + (peers.list().isEmpty() ? "discovery" : "peers")
                                 + ", each node needs its own stable id");
@@ -203,7 +207,7 @@ public final class ConfigReader {
         String id = PlainText.of(raw);
         if (!ConfigText.validId(id)) {
             values.error(
-                    1504,
+                    ConfigCodes.NO_NODE_ID,
                     ClusterKeys.NODE_ID,
                     (id.isEmpty() ? "is empty" : "'" + ConfigText.shown(id) + "' is not a valid node id")
                             + ": use 1 to 128 letters, digits, '.', '_' or '-'");
@@ -212,7 +216,7 @@ public final class ConfigReader {
                 && peers.list().stream().allMatch(peer -> peer.id() != null)
                 && peers.list().stream().noneMatch(peer -> Objects.equals(peer.id(), id))) {
             values.error(
-                    1505,
+                    ConfigCodes.BAD_PEERS,
                     ClusterKeys.PEERS,
                     "this node, '" + id
                             + "', is not in the list: use the same complete list on all initial voters, or set"
@@ -229,9 +233,12 @@ public final class ConfigReader {
                 if (peer.id() == null) {
                     return peer.address();
                 }
-                values.error(1502, ClusterKeys.NODE_ADVERTISE, "'" + ConfigText.shown(text) + "': use host:port only");
+                values.error(
+                        ConfigCodes.BAD_VALUE,
+                        ClusterKeys.NODE_ADVERTISE,
+                        "'" + ConfigText.shown(text) + "': use host:port only");
             } catch (IllegalArgumentException e) {
-                values.error(1502, ClusterKeys.NODE_ADVERTISE, String.valueOf(e.getMessage()));
+                values.error(ConfigCodes.BAD_VALUE, ClusterKeys.NODE_ADVERTISE, String.valueOf(e.getMessage()));
             }
         }
         for (MusterConfig.Peer peer : peers.list()) {
@@ -257,14 +264,14 @@ public final class ConfigReader {
         Duration election = values.duration(ClusterKeys.ELECTION_TIMEOUT);
         if (heartbeat.compareTo(election) >= 0) {
             values.error(
-                    1503,
+                    ConfigCodes.SLOW_HEARTBEAT,
                     ClusterKeys.HEARTBEAT_INTERVAL,
                     heartbeat.toMillis() + "ms is not below " + ClusterKeys.ELECTION_TIMEOUT.name() + " of "
                             + election.toMillis() + "ms: followers would start elections between heartbeats;"
                             + " use a third of the election timeout");
         } else if (heartbeat.multipliedBy(3).compareTo(election) > 0) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     ClusterKeys.HEARTBEAT_INTERVAL.name(),
                     "more than a third of the election timeout: one lost heartbeat may cause an election");
         }

@@ -2,6 +2,7 @@ package io.muster.config;
 
 import io.muster.MusterConfig;
 import io.muster.Preset;
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.nio.file.Path;
 import java.security.Security;
@@ -27,18 +28,26 @@ final class ConfigRules {
         MusterConfig.Limits limits = config.limits();
         MusterConfig.Storage storage = config.storage();
         if (limits.frameSize() < limits.commandSize() + (64 << 10)) {
-            values.error(1509, RuntimeKeys.FRAME_SIZE, "must be at least 64 KiB more than muster.limits.command-size");
+            values.error(
+                    ConfigCodes.INCONSISTENT,
+                    RuntimeKeys.FRAME_SIZE,
+                    "must be at least 64 KiB more than muster.limits.command-size");
         }
         if (limits.inflightBytes() < limits.commandSize() + ENVELOPE_BYTES) {
             values.error(
-                    1509, RuntimeKeys.INFLIGHT_BYTES, "must be at least 1 KiB more than muster.limits.command-size");
+                    ConfigCodes.INCONSISTENT,
+                    RuntimeKeys.INFLIGHT_BYTES,
+                    "must be at least 1 KiB more than muster.limits.command-size");
         }
         if (storage.segmentSize() % 4096 != 0) {
-            values.error(1502, StorageKeys.LOG_SEGMENT_SIZE, storage.segmentSize() + " is not a multiple of 4 KiB");
+            values.error(
+                    ConfigCodes.BAD_VALUE,
+                    StorageKeys.LOG_SEGMENT_SIZE,
+                    storage.segmentSize() + " is not a multiple of 4 KiB");
         }
         if (storage.segmentSize() / 4 < limits.commandSize() + ENVELOPE_BYTES) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     StorageKeys.LOG_SEGMENT_SIZE,
                     storage.segmentSize() + " bytes is too small for muster.limits.command-size of "
                             + limits.commandSize() + ": use at least four times the command size plus 4 KiB");
@@ -47,7 +56,7 @@ final class ConfigRules {
 
         if (config.preset() == Preset.PRODUCTION && storage.fsync() != MusterConfig.Fsync.GROUP) {
             values.error(
-                    1507,
+                    ConfigCodes.NOT_FOR_PRODUCTION,
                     StorageKeys.LOG_FSYNC,
                     "the production preset requires fsync before acknowledging: use group");
         }
@@ -66,14 +75,14 @@ final class ConfigRules {
                 && config.peers().list().stream()
                         .anyMatch(peer -> config.node().id().equals(peer.id()))) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     ClusterKeys.ROLE.name(),
                     "muster.peers lists this node: if the initial voters list it too, it will vote."
                             + " Remove it from their list");
         }
         if (config.membership().join() && config.peers().single() && !PermanentMembers.isTemporary(config)) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.BOOTSTRAP_JOIN,
                     "there is no node to join: list members in muster.peers, or set muster.discovery.dns"
                             + " or .file");
@@ -87,14 +96,14 @@ final class ConfigRules {
     private void checkTimeouts(MusterConfig config) {
         if (config.calls().writeTimeout().compareTo(config.sessions().timeout()) >= 0) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     RuntimeKeys.SESSION_TIMEOUT,
                     "must be longer than muster.write.timeout, or a retry may outlive its session");
         }
         Duration apply = config.get(RuntimeKeys.APPLY_TIMEOUT).orElse(Duration.ZERO);
         if (apply.compareTo(config.health().stuckAfter()) > 0) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     RuntimeKeys.APPLY_TIMEOUT,
                     "must not exceed muster.health.stuck-after, or the node is restarted first: raise that too");
         }
@@ -103,7 +112,8 @@ final class ConfigRules {
     private void checkEmpty(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
         if (directory != null && values.empty(StorageKeys.DATA_DIR)) {
-            values.warning(1510, StorageKeys.DATA_DIR.name(), "is empty, so the node uses " + directory);
+            values.warning(
+                    ConfigCodes.QUESTIONABLE, StorageKeys.DATA_DIR.name(), "is empty, so the node uses " + directory);
         }
         if (!config.peers().single() || values.explicit(ClusterKeys.BOOTSTRAP_EXPECT) != null) {
             return;
@@ -121,9 +131,9 @@ final class ConfigRules {
                     "is empty (as a key or as " + ConfigValues.variable(key) + "), which makes this node a cluster"
                             + " of one. Give it a value, or set muster.bootstrap.expect=1 to run a single node";
             if (config.preset() == Preset.PRODUCTION && (directory == null || !ConfigPaths.holdsData(directory))) {
-                values.error(1505, key, text);
+                values.error(ConfigCodes.BAD_PEERS, key, text);
             } else {
-                values.warning(1510, key.name(), text);
+                values.warning(ConfigCodes.QUESTIONABLE, key.name(), text);
             }
         }
     }
@@ -132,7 +142,7 @@ final class ConfigRules {
         checkNameCache();
         if (config.peers().list().isEmpty() && !config.peers().discovered()) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.ROLE,
                     "a client needs members to call: list them in muster.peers, or set muster.discovery.dns or .file");
         }
@@ -144,7 +154,7 @@ final class ConfigRules {
                 && !Stream.of(types.split(",", -1))
                         .allMatch(name -> name.strip().matches("[\\p{L}\\d_$.]+"))) {
             values.error(
-                    1502,
+                    ConfigCodes.BAD_VALUE,
                     StorageKeys.CODEC_JSON_TYPES,
                     "is not a list of classes. Give full class names, separated by commas");
         }
@@ -153,7 +163,7 @@ final class ConfigRules {
     private void checkPlacement(MusterConfig config) {
         if (!config.membership().autopilot().deadAfter().isZero() && config.get(ClusterKeys.PLACEMENT_ENABLED)) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.AUTOPILOT_DEAD_AFTER,
                     "could remove the last replicas of a placed shard: remove this key");
         }
@@ -163,13 +173,13 @@ final class ConfigRules {
         MusterConfig.Leadership leadership = config.leadership();
         if (config.peers().single() && leadership.eagerness() == 0) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     ClusterKeys.LEADERSHIP_PREFERENCE.name(),
                     "no node can lead: this is a single node and an observer, so it will never be ready");
         }
         if (leadership.priority() > 0 && leadership.preference() != MusterConfig.Preference.NORMAL) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     ClusterKeys.LEADERSHIP_PRIORITY.name(),
                     "has no effect: only nodes with muster.leadership.preference=normal have a priority");
         }
@@ -180,7 +190,7 @@ final class ConfigRules {
         for (String property : List.of("networkaddress.cache.ttl", "networkaddress.cache.negative.ttl")) {
             if ("-1".equals(Security.getProperty(property))) {
                 values.warning(
-                        1510,
+                        ConfigCodes.QUESTIONABLE,
                         property,
                         "this JVM caches host name lookups forever (-1 in its java.security), so it cannot"
                                 + " find a peer whose address changes. Use 30 seconds or less");
@@ -198,13 +208,13 @@ final class ConfigRules {
                 && peers.bootstrapExpect() == 0
                 && config.storage().dataDirectory() == null) {
             values.error(
-                    1506,
+                    ConfigCodes.VOTERS_UNKNOWN,
                     ClusterKeys.BOOTSTRAP_EXPECT,
                     "required with discovery, which supplies only addresses: set the number of initial" + " voters");
         }
         if (!peers.list().isEmpty() && peers.bootstrapExpect() > peers.list().size() && !peers.discovered()) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.BOOTSTRAP_EXPECT,
                     "expects " + peers.bootstrapExpect() + " nodes, but muster.peers lists "
                             + peers.list().size() + ": no cluster would ever form");
@@ -213,7 +223,7 @@ final class ConfigRules {
                 && peers.bootstrapExpect() < peers.list().size()
                 && !peers.discovered()) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     ClusterKeys.BOOTSTRAP_EXPECT.name(),
                     "has no effect: muster.peers lists " + peers.list().size()
                             + " nodes, and all of them are initial voters. List only the initial voters, and let"
@@ -222,7 +232,7 @@ final class ConfigRules {
         boolean counted = peers.bootstrapExpect() > 0 && !values.hasError(ClusterKeys.PEERS);
         if (counted && peers.bootstrapExpect() % 2 == 0) {
             values.warning(
-                    1510,
+                    ConfigCodes.QUESTIONABLE,
                     ClusterKeys.PEERS.name(),
                     peers.bootstrapExpect() + " voters tolerate no more failures than " + (peers.bootstrapExpect() - 1)
                             + " do: use an odd number");

@@ -3,6 +3,7 @@ package io.muster.config;
 import io.muster.ConfigKeys;
 import io.muster.MusterConfig;
 import io.muster.Preset;
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,31 +43,31 @@ public final class ConfigValues {
         preset = value;
     }
 
-    void error(int number, String key, String text) {
-        MusterConfig.Problem problem = new MusterConfig.Problem("MUSTER-" + number, key, text);
+    void error(String code, String key, String text) {
+        MusterConfig.Problem problem = new MusterConfig.Problem(code, key, text);
         if (!errors.contains(problem)) {
             errors.add(problem);
         }
     }
 
-    /** Reports a problem that prevents the start, with the code {@code MUSTER-<number>}. */
-    public void error(int number, ConfigKey<?> key, String text) {
-        error(number, key.name(), text);
+    /** Reports a problem that prevents the start. */
+    public void error(String code, ConfigKey<?> key, String text) {
+        error(code, key.name(), text);
     }
 
     /** Reports a configuration error if {@code key} is set but none of the keys in {@code oneOf} is. */
     public void requireOneOf(ConfigKey<?> key, ConfigKey<?>... oneOf) {
         if (explicit(key) != null && Stream.of(oneOf).allMatch(other -> explicit(other) == null)) {
             error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     key,
                     "needs " + Stream.of(oneOf).map(ConfigKey::name).collect(Collectors.joining(" or "))
                             + ": set it too, or remove this key");
         }
     }
 
-    void warning(int number, String key, String text) {
-        warnings.add(new MusterConfig.Problem("MUSTER-" + number, key, text));
+    void warning(String code, String key, String text) {
+        warnings.add(new MusterConfig.Problem(code, key, text));
     }
 
     /** Returns whether an error has been reported for a key. */
@@ -135,7 +136,10 @@ public final class ConfigValues {
         }
         List<String> items = ConfigLists.split(line);
         if (!items.containsAll(elements)) {
-            warning(1510, key.name(), "is set as one value, which overrides the elements that have their own keys");
+            warning(
+                    ConfigCodes.QUESTIONABLE,
+                    key.name(),
+                    "is set as one value, which overrides the elements that have their own keys");
         }
         return items;
     }
@@ -152,7 +156,7 @@ public final class ConfigValues {
                 || key.definition().type() == ConfigKeys.Type.ADDRESS;
         if (value != null && !address && !key.definition().secret() && ConfigText.serviceLink(value)) {
             error(
-                    1511,
+                    ConfigCodes.SERVICE_LINK,
                     key,
                     "'" + ConfigText.shown(value) + "' looks like a Kubernetes service link: set enableServiceLinks:"
                             + " false in the pod, or rename the service");
@@ -191,7 +195,7 @@ public final class ConfigValues {
             return word;
         }
         error(
-                1502,
+                ConfigCodes.BAD_VALUE,
                 key,
                 "'" + ConfigText.shown(value) + "' is not one of "
                         + String.join(", ", key.definition().choices()));
@@ -241,13 +245,13 @@ public final class ConfigValues {
             }
             Duration max = Duration.ofMillis(key.definition().high());
             error(
-                    1502,
+                    ConfigCodes.BAD_VALUE,
                     key,
                     "'" + ConfigText.shown(value) + "' is out of range: use "
                             + key.definition().low() + "ms to "
                             + (max.toDays() > 0 ? max.toDays() + "d" : max.toHours() + "h"));
         } catch (IllegalArgumentException e) {
-            error(1502, key, String.valueOf(e.getMessage()));
+            error(ConfigCodes.BAD_VALUE, key, String.valueOf(e.getMessage()));
         }
         return computed;
     }
@@ -263,9 +267,9 @@ public final class ConfigValues {
             if (factor >= key.definition().low() && factor <= key.definition().high()) {
                 return factor;
             }
-            error(1502, key, outOfRange(value, key));
+            error(ConfigCodes.BAD_VALUE, key, outOfRange(value, key));
         } catch (IllegalArgumentException e) {
-            error(1502, key, String.valueOf(e.getMessage()));
+            error(ConfigCodes.BAD_VALUE, key, String.valueOf(e.getMessage()));
         }
         return unset;
     }
@@ -289,9 +293,9 @@ public final class ConfigValues {
             if (number >= key.definition().low() && number <= key.definition().high()) {
                 return number;
             }
-            error(1502, key, outOfRange(value, key));
+            error(ConfigCodes.BAD_VALUE, key, outOfRange(value, key));
         } catch (IllegalArgumentException e) {
-            error(1502, key, String.valueOf(e.getMessage()));
+            error(ConfigCodes.BAD_VALUE, key, String.valueOf(e.getMessage()));
         }
         return unset;
     }

@@ -1,5 +1,6 @@
 package io.muster.config;
 
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +43,10 @@ final class DiscoveryRules {
                         : values.explicit(key) != null)
                 .toList();
         if (sources.size() > 1) {
-            values.error(1509, sources.get(1), sources.getFirst().name() + " is also set: choose one of them");
+            values.error(
+                    ConfigCodes.INCONSISTENT,
+                    sources.get(1),
+                    sources.getFirst().name() + " is also set: choose one of them");
         }
         return !Collections.disjoint(
                 sources,
@@ -52,7 +56,8 @@ final class DiscoveryRules {
     private static void match(ConfigValues values, ConfigKey<?> key, String pattern, String expected) {
         String value = values.explicit(key);
         if (value != null && !value.matches(pattern)) {
-            values.error(1502, key, "'" + ConfigText.shown(value) + "' is not valid: give " + expected);
+            values.error(
+                    ConfigCodes.BAD_VALUE, key, "'" + ConfigText.shown(value) + "' is not valid: give " + expected);
         }
     }
 }

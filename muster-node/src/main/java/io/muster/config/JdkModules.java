@@ -1,6 +1,7 @@
 package io.muster.config;
 
 import io.muster.ServiceException;
+import io.muster.codes.ConfigCodes;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,7 +23,7 @@ public final class JdkModules {
         List<String> missing = Stream.of(modules).filter(module -> !has(module)).toList();
         if (!missing.isEmpty()) {
             throw new ServiceException(
-                    "MUSTER-1513",
+                    ConfigCodes.MISSING_MODULE,
                     ServiceException.Reason.MISUSE,
                     user + " needs " + String.join(" and ", missing)
                             + " of the JDK. Require it in module-info.java, or pass '--add-modules "

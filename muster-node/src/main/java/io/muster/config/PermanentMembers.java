@@ -1,6 +1,7 @@
 package io.muster.config;
 
 import io.muster.MusterConfig;
+import io.muster.codes.ConfigCodes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public record PermanentMembers(List<String> ids) {
         ids.stream()
                 .filter(id -> !ConfigText.validId(id))
                 .forEach(id -> values.error(
-                        1502,
+                        ConfigCodes.BAD_VALUE,
                         ClusterKeys.MEMBERS_PERMANENT,
                         "'" + ConfigText.shown(id) + "' is not a node id: list ids only, such as n1,n2,n3"));
         List<String> missing = peers.list().stream()
@@ -55,18 +56,18 @@ public record PermanentMembers(List<String> ids) {
         // A joining node takes only addresses from its list.
         if (!missing.isEmpty() && !config.membership().join()) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.MEMBERS_PERMANENT,
                     "lacks " + missing + ", which muster.peers names as initial voters: add them");
         } else if (config.peers().single() && isTemporary(config)) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.MEMBERS_PERMANENT,
                     "lacks this node, '" + config.node().id()
                             + "', which has no peer to join: add it, or set muster.peers");
         } else if (!ids.isEmpty() && peers.discovered() && ids.size() < peers.bootstrapExpect()) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ClusterKeys.MEMBERS_PERMANENT,
                     "lists " + ids.size() + " nodes, but muster.bootstrap.expect is " + peers.bootstrapExpect()
                             + ", and only permanent members form a cluster: list all initial voters");

@@ -1,5 +1,6 @@
 package io.muster.config;
 
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.ConfigKey;
 import java.util.List;
 import java.util.Objects;
@@ -21,22 +22,26 @@ final class SecurityRules {
         for (ConfigKey<?> key : List.of(SecurityKeys.SECRET, SecurityKeys.SECONDARY_SECRET)) {
             String secret = values.explicit(key);
             if (secret != null && secret.length() < SECRET_CHARS_MIN) {
-                values.error(1502, key, "has fewer than " + SECRET_CHARS_MIN + " characters: " + CREATE);
+                values.error(
+                        ConfigCodes.BAD_VALUE, key, "has fewer than " + SECRET_CHARS_MIN + " characters: " + CREATE);
             }
         }
         List<ConfigKey<?>> sources =
                 SOURCES.stream().filter(key -> values.explicit(key) != null).toList();
         String mode = values.choice(SecurityKeys.TLS_MODE);
         if (sources.size() > 1) {
-            values.error(1509, sources.get(1), sources.getFirst().name() + " is also set: choose one of them");
+            values.error(
+                    ConfigCodes.INCONSISTENT,
+                    sources.get(1),
+                    sources.getFirst().name() + " is also set: choose one of them");
         } else if (!sources.isEmpty() && mode.equals("off")) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     SecurityKeys.TLS_MODE,
                     "is off, but " + sources.getFirst().name() + " is set: remove one of them");
         } else if (sources.isEmpty() && (mode.equals("required") || mode.equals("optional"))) {
             values.error(
-                    1507,
+                    ConfigCodes.NOT_FOR_PRODUCTION,
                     SecurityKeys.TLS_MODE,
                     "'" + mode + "' needs credentials: set muster.auth.secret, or a certificate");
         } else if (sources.isEmpty() && !mode.equals("off")) {
@@ -44,7 +49,7 @@ final class SecurityRules {
             SOURCES.stream()
                     .filter(values::empty)
                     .forEach(key -> values.error(
-                            1502,
+                            ConfigCodes.BAD_VALUE,
                             key,
                             "is empty or starts with '#': give it a value, or set muster.tls.mode=off to run"
                                     + " without TLS"));
@@ -75,7 +80,10 @@ final class SecurityRules {
             // A variable that was not filled in must not switch a check off.
             String value = values.explicit(key);
             if (key.definition().unset().computed() && (value == null ? values.empty(key) : value.matches("[,\\s]+"))) {
-                values.error(1502, key, "is empty: give it a value, remove it, or set muster.auth.tickets=off");
+                values.error(
+                        ConfigCodes.BAD_VALUE,
+                        key,
+                        "is empty: give it a value, remove it, or set muster.auth.tickets=off");
             }
             if (key.definition().unset().computed()) {
                 values.requireOneOf(
@@ -89,7 +97,7 @@ final class SecurityRules {
                 .split(",", -1)) {
             if (!claim.isBlank() && !claim.strip().matches("[^=]+=.+")) {
                 values.error(
-                        1502,
+                        ConfigCodes.BAD_VALUE,
                         SecurityKeys.JWT_CLAIMS,
                         "'" + ConfigText.shown(claim) + "' is not a claim: use name=value");
             }

@@ -1,5 +1,6 @@
 package io.muster.discovery;
 
+import io.muster.codes.NodeCodes;
 import io.muster.transport.Lookup;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Resolver;
@@ -103,7 +104,7 @@ public final class Discovery {
                 System.getLogger("io.muster.discovery")
                         .log(
                                 Level.WARNING,
-                                "MUSTER-0730 discovery failed, and the known addresses stay in use: "
+                                NodeCodes.DISCOVERY_FAILED + " discovery failed, and the known addresses stay in use: "
                                         + LinkFrames.printable(running.failure()));
             }
         }

@@ -2,6 +2,7 @@ package io.muster.discovery;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.duty.GuardedCalls;
 import io.muster.spi.PeerDiscovery;
@@ -83,7 +84,7 @@ public final class DiscoverySource implements AutoCloseable {
     }
 
     private static DeploymentRejectedException rejected(String problem) {
-        return new DeploymentRejectedException(List.of("MUSTER-0732 " + PREFIX + problem));
+        return new DeploymentRejectedException(List.of(NodeCodes.DISCOVERY_UNUSABLE + " " + PREFIX + problem));
     }
 
     /**

@@ -5,6 +5,8 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.StorageException;
 import io.muster.apply.TypedStateMachine;
+import io.muster.codes.ConfigCodes;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
@@ -128,7 +130,7 @@ public final class NodeAssembly {
                 random,
                 new NodeWiring.Application(this.handlers, kinds, catalog, classLoader, container),
                 new NodeWiring.Shared(network, host, requests, events, metrics, watches));
-        GroupView starting = () -> "MUSTER-0103 this node is starting";
+        GroupView starting = () -> NodeCodes.NOT_READY + " this node is starting";
         this.handlers.keySet().forEach(name -> watches.put(name, new Watches(name, config, environment, starting)));
     }
 
@@ -229,8 +231,10 @@ public final class NodeAssembly {
     /** Starts a client, which learns its cluster from the first member that it reaches. Its calls wait for that. */
     private RunningNode startClient() {
         if (createsGroups()) {
-            throw new DeploymentRejectedException(List.of("MUSTER-0651 muster.role: a client cannot call groups that"
-                    + " are created at run time. Register no kinds of groups on it, or run this node as a learner"));
+            throw new DeploymentRejectedException(
+                    List.of(NodeCodes.CLIENT_WITH_GROUP_KINDS + " muster.role: a client cannot call groups that"
+                            + " are created at run time. Register no kinds of groups on it, or run"
+                            + " this node as a learner"));
         }
         return form(NodeStorage.Origin.joining(ClusterId.UNKNOWN), node -> {});
     }
@@ -248,9 +252,9 @@ public final class NodeAssembly {
 
     private void requirePeerToJoin() {
         if (config.peers().single()) {
-            throw new DeploymentRejectedException(List.of(
-                    "MUSTER-1509 muster.role: a learner needs a cluster to join, but no peer is configured: list"
-                            + " members in muster.peers, or set muster.discovery.dns or .file"));
+            throw new DeploymentRejectedException(List.of(ConfigCodes.INCONSISTENT
+                    + " muster.role: a learner needs a cluster to join, but no peer is configured: list"
+                    + " members in muster.peers, or set muster.discovery.dns or .file"));
         }
     }
 
@@ -280,7 +284,8 @@ public final class NodeAssembly {
         if (data.repairedBefore()) {
             LOG.log(
                     Level.ERROR,
-                    () -> "MUSTER-0203 the data of node " + config.node().id()
+                    () -> NodeCodes.LOG_DAMAGED + " the data of node "
+                            + config.node().id()
                             + " was damaged before, and the files of that repair are still in " + directory
                             + ": check the disk. Delete them to let the node"
                             + " repair itself again");

@@ -6,6 +6,7 @@ import io.muster.Preset;
 import io.muster.apply.Envelope;
 import io.muster.auth.JwtException;
 import io.muster.auth.PeerAuthentication;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.PermanentMembers;
 import io.muster.discovery.Discovery;
@@ -82,14 +83,16 @@ final class NodeNetwork {
             return null;
         }
         if (security == null) {
-            throw new DeploymentRejectedException(List.of("MUSTER-0724 tickets are sent only inside TLS: set"
-                    + " muster.auth.secret or a certificate, or muster.auth.tickets=off to run without tickets"));
+            throw new DeploymentRejectedException(
+                    List.of(NodeCodes.TICKETS_UNUSABLE + " tickets are sent only inside TLS: set"
+                            + " muster.auth.secret or a certificate, or muster.auth.tickets=off to"
+                            + " run without tickets"));
         }
         security.announceTickets();
         try {
             return new PeerAuthentication(config, custom, InstantSource.system(), context, environment.nanoTime());
         } catch (JwtException e) {
-            throw new DeploymentRejectedException(List.of("MUSTER-0724 " + e.getMessage()));
+            throw new DeploymentRejectedException(List.of(NodeCodes.TICKETS_UNUSABLE + " " + e.getMessage()));
         }
     }
 
@@ -113,14 +116,15 @@ final class NodeNetwork {
         if (security == null) {
             return config.preset() != Preset.PRODUCTION
                     ? null
-                    : "MUSTER-0720 the cluster port has no authentication or encryption, so any process"
+                    : NodeCodes.PORT_UNPROTECTED
+                            + " the cluster port has no authentication or encryption, so any process"
                             + " that reaches it can join and read all state. Set muster.auth.secret on all nodes;"
                             + " 'openssl rand -hex 32' creates one";
         }
         String credentials = security.warning();
         return !security.allowsPlain()
                 ? credentials
-                : "MUSTER-0720 muster.tls.mode is optional, so the cluster port still accepts any"
+                : NodeCodes.PORT_UNPROTECTED + " muster.tls.mode is optional, so the cluster port still accepts any"
                         + " process without authentication. Remove the key once all nodes have credentials"
                         + (credentials == null ? "" : ". " + credentials);
     }
@@ -227,8 +231,9 @@ final class NodeNetwork {
             System.getLogger(NodeLogger.NAME)
                     .log(
                             Level.WARNING,
-                            () -> "MUSTER-0602 muster.peers names " + named + ", but the members of this cluster are "
-                                    + members + ": the list only gives addresses, it never changes who is a member");
+                            () -> NodeCodes.PEER_LIST_DIFFERS + " muster.peers names " + named
+                                    + ", but the members of this cluster are " + members
+                                    + ": the list only gives addresses, it never changes who is a member");
         }
     }
 

@@ -7,6 +7,7 @@ import io.muster.Conditions;
 import io.muster.Group;
 import io.muster.Host;
 import io.muster.Requests;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.Mailbox;
 import io.muster.duty.Worker;
 import io.muster.node.admin.Administrator;
@@ -245,7 +246,8 @@ final class NodeRuntime implements RunningNode {
         parts.groups().forEach((name, localGroup) -> {
             long term = localGroup.driver().snapshot().status().term();
             parts.events()
-                    .publish(new ClusterEvent.NodeNotReady(name, term, id(), "MUSTER-0103 this node is stopping"));
+                    .publish(new ClusterEvent.NodeNotReady(
+                            name, term, id(), NodeCodes.NOT_READY + " this node is stopping"));
         });
     }
 
@@ -378,7 +380,8 @@ final class NodeRuntime implements RunningNode {
     private static void warnStillRunning(String name) {
         LOG.log(
                 Level.WARNING,
-                () -> "MUSTER-0103 " + name + " did not end within muster.shutdown.timeout; it keeps running");
+                () -> NodeCodes.NOT_READY + " " + name
+                        + " did not end within muster.shutdown.timeout; it keeps running");
     }
 
     /**

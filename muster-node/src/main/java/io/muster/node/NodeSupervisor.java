@@ -5,6 +5,7 @@ import io.muster.CommandId;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.discovery.Discovery;
 import io.muster.node.call.CallLimiter;
@@ -230,7 +231,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
             fail(
                     NodeHealth.Part.NODE,
                     new ServiceException(
-                            "MUSTER-0653",
+                            NodeCodes.CLUSTER_REPLACED,
                             ServiceException.Reason.UNAVAILABLE,
                             evidence + ": the cluster was restored or created anew. Restart this client"));
         }

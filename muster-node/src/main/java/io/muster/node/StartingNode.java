@@ -15,6 +15,7 @@ import io.muster.NotReadyException;
 import io.muster.Requests;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.duty.Worker;
@@ -81,8 +82,10 @@ final class StartingNode implements RunningNode {
     }
 
     private void fail(Throwable thrown) {
-        LOG.log(Level.ERROR, () -> "MUSTER-0103 node " + id() + " could not start", thrown);
-        failure = thrown instanceof MusterException ours ? String.valueOf(ours.getMessage()) : "MUSTER-9002 " + thrown;
+        LOG.log(Level.ERROR, () -> NodeCodes.NOT_READY + " node " + id() + " could not start", thrown);
+        failure = thrown instanceof MusterException ours
+                ? String.valueOf(ours.getMessage())
+                : NodeCodes.THREAD_FAILED + " " + thrown;
         watches().forEach(each -> each.close(notReady(null)));
     }
 
@@ -261,7 +264,7 @@ final class StartingNode implements RunningNode {
         if (!worker.join(assembly.config().shutdownTimeout().toNanos())) {
             LOG.log(
                     Level.WARNING,
-                    () -> "MUSTER-0103 node " + id() + " is still reading its data and stops afterwards");
+                    () -> NodeCodes.NOT_READY + " node " + id() + " is still reading its data and stops afterwards");
         }
         RunningNode node = opened;
         if (node != null) {

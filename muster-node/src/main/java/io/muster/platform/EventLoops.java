@@ -1,5 +1,6 @@
 package io.muster.platform;
 
+import io.muster.codes.NodeCodes;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +24,7 @@ public final class EventLoops {
             System.getLogger("io.muster.node")
                     .log(
                             Level.WARNING,
-                            "MUSTER-0712 a call of Muster blocks the event loop " + thread
+                            NodeCodes.EVENT_LOOP_BLOCKED + " a call of Muster blocks the event loop " + thread
                                     + ", so other requests wait too. Annotate the"
                                     + " endpoint with @Blocking or @RunOnVirtualThread, or let the bean's"
                                     + " method return a CompletionStage",

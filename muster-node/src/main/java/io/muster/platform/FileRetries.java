@@ -1,5 +1,6 @@
 package io.muster.platform;
 
+import io.muster.codes.NodeCodes;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -72,7 +73,8 @@ public final class FileRetries {
                 if (first) {
                     LOG.log(
                             Level.WARNING,
-                            "MUSTER-0207 cannot open, rename or delete a file, retrying: " + e.getMessage());
+                            NodeCodes.RESOURCE_EXHAUSTED + " cannot open, rename or delete a file, retrying: "
+                                    + e.getMessage());
                 }
                 boolean interrupted = Thread.interrupted();
                 LockSupport.parkNanos(PAUSE_NANOS);

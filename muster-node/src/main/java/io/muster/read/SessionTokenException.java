@@ -2,6 +2,7 @@ package io.muster.read;
 
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.codes.NodeCodes;
 
 /**
  * Thrown when a client's session is malformed or belongs to another cluster. The outcome is definite: nothing was done.
@@ -11,7 +12,7 @@ public class SessionTokenException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0113";
+    public static final String CODE = NodeCodes.BAD_SESSION;
 
     /**
      * Creates an exception for an invalid session.

@@ -2,6 +2,7 @@ package io.muster.read;
 
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.codes.NodeCodes;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ public class StaleReadException extends MusterException {
     private static final long serialVersionUID = 1L;
 
     /** The error code of this exception. */
-    public static final String CODE = "MUSTER-0109";
+    public static final String CODE = NodeCodes.STALE_READ;
 
     private final @Nullable Duration age;
     private final long index;

@@ -1,5 +1,6 @@
 package io.muster.snapshot;
 
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.log.NoSpaceException;
@@ -138,7 +139,7 @@ final class SnapshotFiles implements SnapshotStore {
         } catch (UnsupportedOperationException untouched) {
             // The directory is open for reading only.
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0203 " + name + " is damaged, and cannot be marked as such", e);
+            LOG.log(Level.WARNING, NodeCodes.LOG_DAMAGED + " " + name + " is damaged, and cannot be marked as such", e);
         }
     }
 
@@ -332,7 +333,8 @@ final class SnapshotFiles implements SnapshotStore {
             }
             return true;
         } catch (UncheckedIOException e) {
-            String text = "MUSTER-0202 cannot delete an old snapshot, will retry at the next snapshot or start: ";
+            String text =
+                    NodeCodes.LOG_FAILED + " cannot delete an old snapshot, will retry at the next snapshot or start: ";
             LOG.log(Level.WARNING, text + e.getMessage());
             return false;
         }

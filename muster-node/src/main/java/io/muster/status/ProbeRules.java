@@ -2,11 +2,11 @@ package io.muster.status;
 
 import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of the liveness and the startup probe. The rule of readiness is {@link ClusterStatus#reason}. */
 public final class ProbeRules {
-    private static final String DISK_FULL = "MUSTER-0201";
 
     private ProbeRules() {}
 
@@ -14,7 +14,7 @@ public final class ProbeRules {
     public static @Nullable String notLive(ClusterStatus status, MusterConfig config) {
         if (status.failure() != null) {
             // With a full disk the threads have ended on purpose, and a restart fails until there is space.
-            return status.failure().startsWith(DISK_FULL) ? null : status.failure();
+            return status.failure().startsWith(NodeCodes.DISK_FULL) ? null : status.failure();
         }
         return stuckThread(status, config);
     }
@@ -40,6 +40,6 @@ public final class ProbeRules {
     }
 
     private static String stuck(String thread, long age) {
-        return "MUSTER-9003 the " + thread + " has made no progress for " + age + " ms";
+        return NodeCodes.THREAD_STUCK + " the " + thread + " has made no progress for " + age + " ms";
     }
 }

@@ -2,6 +2,7 @@ package io.muster.tls;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.GeneralSecurityException;
@@ -70,7 +71,7 @@ public final class TransportSecurity {
         try {
             return source.isConfigured() ? new TransportSecurity(config.node().id(), source) : null;
         } catch (GeneralSecurityException e) {
-            throw new DeploymentRejectedException(List.of("MUSTER-0721 " + e.getMessage()));
+            throw new DeploymentRejectedException(List.of(NodeCodes.CREDENTIALS_UNUSABLE + " " + e.getMessage()));
         }
     }
 
@@ -156,7 +157,8 @@ public final class TransportSecurity {
             reloadFailure = null;
         } catch (GeneralSecurityException e) {
             // Files are replaced one after the other, so a single failure may have seen half of a change.
-            String text = "MUSTER-0722 node " + nodeId + " keeps its previous credentials: " + e.getMessage();
+            String text = NodeCodes.CREDENTIALS_NOT_RELOADED + " node " + nodeId + " keeps its previous credentials: "
+                    + e.getMessage();
             if (failedBefore && !text.equals(reloadFailure)) {
                 reloadFailure = text;
                 LOG.log(Level.WARNING, text);
@@ -225,7 +227,8 @@ public final class TransportSecurity {
         if (left.compareTo(EXPIRY_NOTICE) > 0 || left.compareTo(quarter) > 0) {
             return null;
         }
-        return "MUSTER-0723 the certificate of node " + nodeId + (left.isNegative() ? " expired" : " expires") + " at "
-                + end + ", after which peers reject new connections: replace the file; no restart is needed";
+        return NodeCodes.CERTIFICATE_EXPIRES + " the certificate of node " + nodeId
+                + (left.isNegative() ? " expired" : " expires") + " at " + end
+                + ", after which peers reject new connections: replace the file; no restart is needed";
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.codes.NodeCodes;
 import java.io.IOException;
 
 /**
@@ -15,7 +16,7 @@ public final class CannotListenException extends RuntimeException {
      */
     public CannotListenException(String host, int port, IOException cause) {
         super(
-                "MUSTER-0390 cannot listen on " + host + ":" + port + " (" + cause.getMessage()
+                NodeCodes.CANNOT_LISTEN + " cannot listen on " + host + ":" + port + " (" + cause.getMessage()
                         + "): another process uses the port, or the host has no such address;"
                         + " change muster.node.port or the bind address",
                 cause);

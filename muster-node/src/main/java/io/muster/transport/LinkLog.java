@@ -1,5 +1,6 @@
 package io.muster.transport;
 
+import io.muster.codes.NodeCodes;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -50,7 +51,12 @@ final class LinkLog {
 
     /** Warns that a peer's configuration differs from this node's in a way that is allowed but rarely intended. */
     void differs(String who, String text, long now) {
-        write(Level.WARNING, "MUSTER-0340", "configuration of " + who + " differs: " + text, who + text, now);
+        write(
+                Level.WARNING,
+                NodeCodes.CONFIGURATION_DIFFERS,
+                "configuration of " + who + " differs: " + text,
+                who + text,
+                now);
     }
 
     /**
@@ -58,12 +64,12 @@ final class LinkLog {
      * are still valid, or if authentication is optional.
      */
     void tolerated(String who, String text, long now) {
-        write(Level.WARNING, "MUSTER-0726", text + ". The connection stays open for now", who, now);
+        write(Level.WARNING, NodeCodes.TICKET_NOT_VALID, text + ". The connection stays open for now", who, now);
     }
 
     /** Logs a warning that inbound connections cannot be accepted for now, for example for lack of file descriptors. */
     void cannotAccept(String text, long now) {
-        write(Level.WARNING, "MUSTER-0341", "temporarily cannot accept connections: " + text, "", now);
+        write(Level.WARNING, NodeCodes.CANNOT_ACCEPT, "temporarily cannot accept connections: " + text, "", now);
     }
 
     /** Logs the end of a client's connection. Clients come and go, so only an unusual end is a warning. */

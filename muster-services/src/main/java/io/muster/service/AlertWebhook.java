@@ -4,6 +4,7 @@ import io.muster.ClusterEvent;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.codes.ServiceCodes;
 import io.muster.config.JdkModules;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.json.Json;
@@ -200,7 +201,9 @@ final class AlertWebhook {
                 }
             }
         } catch (InterruptedException e) {
-            Driver.LOG.log(Level.WARNING, "MUSTER-0779 the node has stopped before the webhook took its last alerts");
+            Driver.LOG.log(
+                    Level.WARNING,
+                    ServiceCodes.WEBHOOK_FAILED + " the node has stopped before the webhook took its last alerts");
         } finally {
             http.shutdownNow();
         }
@@ -217,7 +220,7 @@ final class AlertWebhook {
             if (last || attempt == 1) {
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0779 the webhook at " + failure.text() + "; the alerts are "
+                        ServiceCodes.WEBHOOK_FAILED + " the webhook at " + failure.text() + "; the alerts are "
                                 + (last ? "dropped" : "sent again") + ". Check the receiver and muster.alerts.*");
             }
             if (last) {

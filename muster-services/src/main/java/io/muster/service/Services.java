@@ -7,6 +7,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.config.JdkModules;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.collection.ReplicatedCollections;
@@ -333,7 +334,7 @@ public final class Services implements AutoCloseable {
         String id = node().id();
         if (!runsShards()) {
             throw new ServiceException(
-                    "MUSTER-0801",
+                    ServiceCodes.NOT_ENABLED,
                     ServiceException.Reason.MISUSE,
                     "node '" + id + "' runs no shards: call a node that runs entities or workflows");
         }
@@ -421,7 +422,7 @@ public final class Services implements AutoCloseable {
         String name = service.name().toLowerCase(Locale.ROOT);
         if (!runs(service)) {
             throw new ServiceException(
-                    "MUSTER-0801",
+                    ServiceCodes.NOT_ENABLED,
                     ServiceException.Reason.MISUSE,
                     modules.containsKey(service)
                             ? "node '" + node().id() + "' is a witness and runs no service: call another node"

@@ -2,6 +2,7 @@ package io.muster.service;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.codes.ConfigCodes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class WebhookEndpoint {
     }
 
     static DeploymentRejectedException rejected(String key, String text) {
-        return new DeploymentRejectedException(List.of("MUSTER-1502 " + key + ": " + text));
+        return new DeploymentRejectedException(List.of(ConfigCodes.BAD_VALUE + " " + key + ": " + text));
     }
 
     static HttpClient newClient() {

@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.spi.ConfigKey;
 import io.temporal.serviceclient.WorkflowServiceStubsOptions;
@@ -69,6 +70,6 @@ final class Credentials {
     }
 
     private static ServiceException refusal(String text) {
-        return new ServiceException("MUSTER-0900", ServiceException.Reason.MISUSE, text);
+        return new ServiceException(ServiceCodes.TEMPORAL_CREDENTIALS, ServiceException.Reason.MISUSE, text);
     }
 }

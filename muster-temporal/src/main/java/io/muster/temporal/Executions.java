@@ -3,6 +3,7 @@ package io.muster.temporal;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Timestamps;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.WorkflowInfo;
@@ -330,7 +331,7 @@ final class Executions {
             seen += page.getExecutionsCount();
             if (seen > LISTED_MAX) {
                 throw new ServiceException(
-                        "MUSTER-0891",
+                        ServiceCodes.TEMPORAL_FAILED,
                         ServiceException.Reason.INVALID,
                         "Temporal has more than " + LISTED_MAX + " matching executions: give a type with a key prefix"
                                 + " or a state, or use Temporal's own tools");

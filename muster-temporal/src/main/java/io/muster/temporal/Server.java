@@ -6,6 +6,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -194,7 +195,8 @@ final class Server {
     }
 
     private ServiceException failure(ServiceException.Reason reason, String text, Exception cause) {
-        ServiceException failure = new ServiceException("MUSTER-0891", reason, "Temporal at " + target + " " + text);
+        ServiceException failure =
+                new ServiceException(ServiceCodes.TEMPORAL_FAILED, reason, "Temporal at " + target + " " + text);
         failure.addSuppressed(cause);
         return failure;
     }

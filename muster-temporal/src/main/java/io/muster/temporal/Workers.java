@@ -2,6 +2,7 @@ package io.muster.temporal;
 
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -72,7 +73,7 @@ final class Workers implements WorkflowRun.Listener {
         this.driver = new Driver(node.host(), "muster-temporal");
         this.notBefore = node.host().nanoTime();
         if (node.config().get(ServiceKeys.WORKFLOW_VERIFY) && !node.config().client()) {
-            unready = "MUSTER-0889 the open workflows on Temporal have not been verified yet";
+            unready = ServiceCodes.NOT_VERIFIED + " the open workflows on Temporal have not been verified yet";
         }
     }
 
@@ -187,9 +188,9 @@ final class Workers implements WorkflowRun.Listener {
         // An execution that is parked already must not stop the update that fixes another one.
         return verify(false).stream()
                 .findFirst()
-                .map(first ->
-                        "MUSTER-0889 this node cannot replay workflow " + WorkflowIds.name(first.type(), first.key())
-                                + ": " + first.difference() + ". Deploy code that matches, or terminate the execution")
+                .map(first -> ServiceCodes.NOT_VERIFIED + " this node cannot replay workflow "
+                        + WorkflowIds.name(first.type(), first.key()) + ": " + first.difference()
+                        + ". Deploy code that matches, or terminate the execution")
                 .orElse(null);
     }
 

@@ -3,6 +3,8 @@ package io.muster.cdi.extension;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.validation.MethodTable;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -64,13 +66,13 @@ final class InterceptorCheck {
         maybe.keySet().removeAll(behind.keySet());
         String where = bean.javaClass().getSimpleName();
         behind.forEach((interceptor, methods) -> problems.error(
-                1016,
+                DeploymentErrors.LATE_INTERCEPTOR,
                 where,
                 "calls " + String.join(", ", methods) + " through the interceptor " + interceptor
                         + ", which has a priority above the router's or is enabled in beans.xml only,"
                         + " so it would never run. Give it a @Priority below 4900"));
         maybe.forEach((interceptor, methods) -> problems.warning(
-                1017,
+                DeploymentWarnings.UNORDERED_INTERCEPTOR,
                 where,
                 "has a binding of the interceptor " + interceptor + " for " + String.join(", ", methods)
                         + ", but the interceptor has no @Priority, so it does not run here"
@@ -84,7 +86,7 @@ final class InterceptorCheck {
     void checkDecorators(ReplicatedBean<?> bean) {
         for (Decorator<?> decorator : decorators(bean)) {
             problems.error(
-                    1008,
+                    DeploymentErrors.DECORATED,
                     bean.javaClass().getSimpleName(),
                     "is decorated by " + decorator.getBeanClass().getSimpleName()
                             + ", but decorators do not apply to replicated beans. Use an interceptor");

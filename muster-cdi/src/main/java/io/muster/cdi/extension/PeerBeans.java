@@ -1,6 +1,7 @@
 package io.muster.cdi.extension;
 
 import io.muster.DeploymentRejectedException;
+import io.muster.codes.NodeCodes;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerDiscovery;
 import io.muster.spi.PeerExtensions;
@@ -33,8 +34,9 @@ final class PeerBeans {
                     .map(handle -> handle.getBean().getBeanClass().getName())
                     .sorted()
                     .toList();
-            throw new DeploymentRejectedException(List.of("MUSTER-0732 several beans are a PeerDiscovery: " + names
-                    + ". Remove the others, or make one an @Alternative with a @Priority"));
+            throw new DeploymentRejectedException(
+                    List.of(NodeCodes.DISCOVERY_UNUSABLE + " several beans are a PeerDiscovery: " + names
+                            + ". Remove the others, or make one an @Alternative with a @Priority"));
         }
         return new PeerExtensions(authenticators, discovery.isUnsatisfied() ? null : discovery.get());
     }

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension;
 
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codes.ConfigCodes;
 import io.muster.spi.Storage;
 import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.Instance;
@@ -24,7 +25,7 @@ final class StorageLookup {
                     .sorted()
                     .collect(Collectors.joining(", "));
             problems.error(
-                    1512,
+                    ConfigCodes.CUSTOM_STORAGE,
                     Storage.class.getName(),
                     "several beans have this type: " + names + ". A node has one storage: remove the others, or make"
                             + " one an @Alternative with a @Priority");

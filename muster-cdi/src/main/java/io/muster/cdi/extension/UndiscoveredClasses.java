@@ -3,6 +3,7 @@ package io.muster.cdi.extension;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.codes.DeploymentErrors;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.enterprise.inject.Stereotype;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -44,7 +45,7 @@ final class UndiscoveredClasses {
         for (Class<?> type : used) {
             if (replicated.stream().noneMatch(found -> type.isAssignableFrom(found.getJavaClass()))) {
                 problems.error(
-                        1126,
+                        DeploymentErrors.NOT_DISCOVERED,
                         type.getSimpleName(),
                         "has a @Replicated method, but the container did not discover the class. Annotate it with"
                                 + " @ApplicationScoped, and remove any producer of it");

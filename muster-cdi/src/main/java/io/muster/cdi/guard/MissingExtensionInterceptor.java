@@ -1,5 +1,6 @@
 package io.muster.cdi.guard;
 
+import io.muster.codes.DeploymentErrors;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Dependent;
 import jakarta.interceptor.AroundInvoke;
@@ -20,7 +21,7 @@ public class MissingExtensionInterceptor {
 
     @AroundInvoke
     Object reject(InvocationContext call) {
-        throw new IllegalStateException("MUSTER-1124 "
+        throw new IllegalStateException(DeploymentErrors.EXTENSION_MISSING + " "
                 + call.getMethod().getDeclaringClass().getSimpleName() + "."
                 + call.getMethod().getName()
                 + " belongs to a @Replicated bean, but Muster's CDI extension is not running, so nothing would be"

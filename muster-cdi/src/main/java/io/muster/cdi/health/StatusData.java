@@ -1,5 +1,6 @@
 package io.muster.cdi.health;
 
+import io.muster.codes.NodeCodes;
 import io.muster.status.Redaction;
 import io.muster.status.StatusReport;
 import java.util.Map;
@@ -25,7 +26,7 @@ final class StatusData {
     /** Completes a response, which is down if there is a reason. */
     static HealthCheckResponse answer(HealthCheckResponseBuilder response, @Nullable String reason) {
         if (reason != null) {
-            String code = reason.startsWith("MUSTER-") ? reason.split(" ", 2)[0] : "MUSTER-0103";
+            String code = reason.startsWith("MUSTER-") ? reason.split(" ", 2)[0] : NodeCodes.NOT_READY;
             response.withData("reason", Redaction.withoutPaths(reason)).withData("code", code);
         }
         return response.status(reason == null).build();

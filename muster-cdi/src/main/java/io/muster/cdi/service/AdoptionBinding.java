@@ -3,6 +3,8 @@ package io.muster.cdi.service;
 import io.muster.MusterConfig;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.ClassMembers;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import java.lang.annotation.Annotation;
@@ -77,7 +79,7 @@ public final class AdoptionBinding implements ServiceBinding {
                 inspection
                         .problems()
                         .warning(
-                                1615,
+                                DeploymentWarnings.QUARKUS_SCHEDULED,
                                 bean.getSimpleName() + "." + method.getName(),
                                 "has Quarkus's @Scheduled, so it runs on every node. To run it on one, use"
                                         + " @ClusterScheduled");
@@ -91,7 +93,7 @@ public final class AdoptionBinding implements ServiceBinding {
                 inspection
                         .problems()
                         .error(
-                                1614,
+                                DeploymentErrors.ADOPTED_METHOD,
                                 bean.getSimpleName() + "." + method.getName(),
                                 "would run on every node, because it cannot be intercepted. Make it a void method"
                                         + " that is not private, static or final, in a class that is not final");

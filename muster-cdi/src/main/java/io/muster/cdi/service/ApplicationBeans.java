@@ -1,6 +1,7 @@
 package io.muster.cdi.service;
 
 import io.muster.DeploymentRejectedException;
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.spi.ContextCarrier;
 import jakarta.enterprise.context.Dependent;
@@ -24,8 +25,8 @@ public class ApplicationBeans {
     /** Returns the application's only resolver, or the one that resolves nothing. */
     ShardGroupResolver resolver() {
         if (resolvers.isAmbiguous()) {
-            throw new DeploymentRejectedException(List.of(
-                    "MUSTER-1640 ShardGroupResolver: several beans have this type. Keep one for all entity types"));
+            throw new DeploymentRejectedException(List.of(DeploymentErrors.ENTITY_OPTIONS
+                    + " ShardGroupResolver: several beans have this type. Keep one for all entity types"));
         }
         return resolvers.isUnsatisfied() ? ShardGroupResolver.NONE : resolvers.get();
     }

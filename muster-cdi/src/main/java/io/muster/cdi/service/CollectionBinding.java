@@ -2,6 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.cdi.ReadOnly;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.collection.ReplicatedCollections;
@@ -38,7 +39,7 @@ final class CollectionBinding implements ServiceBinding {
             inspection
                     .problems()
                     .error(
-                            1631,
+                            DeploymentErrors.COLLECTION_DECLARATION,
                             site.where(),
                             "cannot have @ReadOnly. Use it on a replicated collection, in place of @Named");
             return;
@@ -53,7 +54,10 @@ final class CollectionBinding implements ServiceBinding {
         if (name.isEmpty() && readOnly == null) {
             inspection
                     .problems()
-                    .error(1630, site.where(), "does not say which collection it wants. Add @Named(\"...\")");
+                    .error(
+                            DeploymentErrors.UNNAMED_COLLECTION,
+                            site.where(),
+                            "does not say which collection it wants. Add @Named(\"...\")");
             return;
         }
         if (types == null) {
@@ -67,13 +71,15 @@ final class CollectionBinding implements ServiceBinding {
                 inspection
                         .problems()
                         .error(
-                                1632,
+                                DeploymentErrors.COLLECTION_TYPES_DIFFER,
                                 site.where(),
                                 "has another type for '" + name + "' than " + other.where()
                                         + ". Use one type, or two names");
             }
         } catch (IllegalArgumentException e) {
-            inspection.problems().error(1631, site.where(), String.valueOf(e.getMessage()));
+            inspection
+                    .problems()
+                    .error(DeploymentErrors.COLLECTION_DECLARATION, site.where(), String.valueOf(e.getMessage()));
         }
     }
 

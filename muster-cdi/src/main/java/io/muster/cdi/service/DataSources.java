@@ -4,6 +4,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.Host;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.TestRunners;
+import io.muster.codes.ConfigCodes;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.literal.NamedLiteral;
@@ -40,7 +41,8 @@ final class DataSources {
         Optional<DataSource> found = named.isResolvable()
                 ? Optional.of(named.get())
                 : named.isAmbiguous() ? Optional.empty() : ContainerLookup.jndi(DataSource.class, name);
-        DataSource source = found.orElseThrow(() -> new DeploymentRejectedException(List.of("MUSTER-1502 " + KEY
+        DataSource source = found.orElseThrow(() -> new DeploymentRejectedException(List.of(ConfigCodes.BAD_VALUE + " "
+                + KEY
                 + ": there is " + (named.isAmbiguous() ? "more than one" : "no") + " DataSource bean with @Named(\""
                 + name + "\")" + (named.isAmbiguous() ? "" : ", and none in JNDI under that name")
                 + ". Declare exactly one, or set another name")));

@@ -8,6 +8,8 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.codec.Codecs;
 import io.muster.codec.type.TypeVariables;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
@@ -63,7 +65,7 @@ final class EntityBinding implements ServiceBinding {
             inspection
                     .problems()
                     .error(
-                            1648,
+                            DeploymentErrors.ENTITY_INJECTION,
                             site.where(),
                             "injects the entity " + site.rawType().getSimpleName()
                                     + " as a plain bean. Inject Entities of its interface instead");
@@ -91,7 +93,12 @@ final class EntityBinding implements ServiceBinding {
         clients.forEach(site -> checkClient(site, inspection.problems()));
         // No error, because the application may register that type at run time.
         for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keySet())) {
-            inspection.problems().warning(1639, key, "names no @ClusterEntity. Use one of " + types.keySet());
+            inspection
+                    .problems()
+                    .warning(
+                            DeploymentWarnings.UNKNOWN_ENTITY_PROPERTY,
+                            key,
+                            "names no @ClusterEntity. Use one of " + types.keySet());
         }
     }
 
@@ -111,7 +118,7 @@ final class EntityBinding implements ServiceBinding {
         for (Class<?> member : members) {
             if (apis(member).isEmpty() || !beans.contains(member)) {
                 problems.error(
-                        1641,
+                        DeploymentErrors.NO_RPC_INTERFACE,
                         member.getSimpleName(),
                         "cannot be called as a part of " + where
                                 + ". Make it a bean that implements an interface with @Rpc methods");
@@ -119,7 +126,10 @@ final class EntityBinding implements ServiceBinding {
             }
         }
         if (Stream.of(bean.getAnnotations()).map(Annotation::annotationType).anyMatch(EntityBinding::sharesInstances)) {
-            problems.error(1646, where, "would share one instance among all entities. Remove its scope or @Replicated");
+            problems.error(
+                    DeploymentErrors.ENTITY_SCOPE,
+                    where,
+                    "would share one instance among all entities. Remove its scope or @Replicated");
         }
         try {
             EntityType<?> type = define(bean, apis(bean).getFirst(), entity, inspection);
@@ -129,12 +139,12 @@ final class EntityBinding implements ServiceBinding {
             Found other = types.putIfAbsent(type.name(), new Found(bean, type, model));
             if (other != null) {
                 problems.error(
-                        1640,
+                        DeploymentErrors.ENTITY_OPTIONS,
                         bean.getName(),
                         "has the name '" + type.name() + "' of " + other.bean().getName() + ". Set another name");
             }
         } catch (IllegalArgumentException | ServiceException e) {
-            problems.error(1640, where, String.valueOf(e.getMessage()));
+            problems.error(DeploymentErrors.ENTITY_OPTIONS, where, String.valueOf(e.getMessage()));
         }
     }
 
@@ -172,7 +182,7 @@ final class EntityBinding implements ServiceBinding {
                         .filter(method -> Inspection.sameSignature(member, method, declared))
                         .findFirst()
                         .orElse(declared);
-                SqlBinding.check(member, implemented, 1649, inspection);
+                SqlBinding.check(member, implemented, DeploymentErrors.ENTITY_SQL, inspection);
             }
         }
     }
@@ -183,7 +193,9 @@ final class EntityBinding implements ServiceBinding {
             String where = bean.getSimpleName() + "." + method.getName();
             if (method.isAnnotationPresent(Rpc.class)) {
                 problems.error(
-                        1642, where, "has @Rpc, which has no effect in a class. Put it on the method of an interface");
+                        DeploymentErrors.RPC_MISPLACED,
+                        where,
+                        "has @Rpc, which has no effect in a class. Put it on the method of an interface");
             }
             if (!method.isAnnotationPresent(OnIdle.class)) {
                 continue;
@@ -195,7 +207,7 @@ final class EntityBinding implements ServiceBinding {
                     || Modifier.isStatic(method.getModifiers())
                     || (method.getReturnType() != void.class && method.getReturnType() != boolean.class)) {
                 problems.error(
-                        1647,
+                        DeploymentErrors.IDLE_METHOD,
                         where,
                         "cannot be the @OnIdle method. Use one instance method of an entity, without"
                                 + " parameters, that returns boolean or void");
@@ -211,7 +223,7 @@ final class EntityBinding implements ServiceBinding {
                 .toList();
         if (offering.size() != 1) {
             problems.error(
-                    1648,
+                    DeploymentErrors.ENTITY_INJECTION,
                     site.where(),
                     offering.isEmpty()
                             ? "injects " + site.type().getTypeName()

@@ -5,6 +5,7 @@ import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.ClassMembers;
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.job.JobOptions;
@@ -55,7 +56,7 @@ final class JobBinding implements ServiceBinding {
                 String where = bean.getSimpleName() + "." + method.getName();
                 String problem = problem(bean, method, methods);
                 if (problem != null) {
-                    inspection.problems().error(1676, where, problem);
+                    inspection.problems().error(DeploymentErrors.JOB_MISPLACED, where, problem);
                 } else {
                     add(bean, method, job, inspection);
                 }
@@ -82,7 +83,7 @@ final class JobBinding implements ServiceBinding {
 
     private void add(Class<?> bean, Method method, Job job, Inspection inspection) {
         if (job.sql()) {
-            SqlBinding.check(bean, method, 1674, inspection);
+            SqlBinding.check(bean, method, DeploymentErrors.ACTIVITY_SQL, inspection);
         }
         try {
             JobOptions options = new JobOptions(
@@ -95,7 +96,10 @@ final class JobBinding implements ServiceBinding {
         } catch (IllegalArgumentException e) {
             inspection
                     .problems()
-                    .error(1677, bean.getSimpleName() + "." + method.getName(), String.valueOf(e.getMessage()));
+                    .error(
+                            DeploymentErrors.JOB_OPTIONS,
+                            bean.getSimpleName() + "." + method.getName(),
+                            String.valueOf(e.getMessage()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.sql.Database;
@@ -17,8 +18,10 @@ final class OutboxBinding implements ServiceBinding {
     public void inspect(InjectionSite site, Inspection inspection) {
         if (site.rawType() == Outbox.class) {
             inspection.enable(Service.OUTBOX);
-            inspection.requireDatabase(
-                    new DatabaseUser("MUSTER-1680 " + site.where() + ": injects the outbox", false, null));
+            inspection.requireDatabase(new DatabaseUser(
+                    DeploymentErrors.OUTBOX_WITHOUT_DATABASE + " " + site.where() + ": injects the outbox",
+                    false,
+                    null));
         }
     }
 

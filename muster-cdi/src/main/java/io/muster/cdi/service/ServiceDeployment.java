@@ -6,6 +6,9 @@ import io.muster.MusterNode;
 import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codes.ConfigCodes;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.WorkflowThread;
@@ -95,7 +98,9 @@ public final class ServiceDeployment implements Addon.Deployed {
         deployment.namedBeans().stream()
                 .filter(bean -> !bean.readOnly() && !names.add(bean.name()))
                 .forEach(bean -> problems.error(
-                        1635, "@Named(\"" + bean.name() + "\")", "names both a collection and a topic. Use two names"));
+                        DeploymentErrors.TOPIC_DECLARATION,
+                        "@Named(\"" + bean.name() + "\")",
+                        "names both a collection and a topic. Use two names"));
         return deployment;
     }
 
@@ -120,7 +125,7 @@ public final class ServiceDeployment implements Addon.Deployed {
                 inspection
                         .problems()
                         .error(
-                                1502,
+                                ConfigCodes.BAD_VALUE,
                                 "muster.services",
                                 "'" + name.toLowerCase(Locale.ROOT) + "' is not one of " + known);
             }
@@ -143,8 +148,8 @@ public final class ServiceDeployment implements Addon.Deployed {
         }
         services.handlers().forEach((name, handler) -> {
             if (all.putIfAbsent(name, handler) != null) {
-                throw new DeploymentRejectedException(
-                        List.of("MUSTER-1015 group '" + name + "': a service needs this name; rename the group"));
+                throw new DeploymentRejectedException(List.of(DeploymentErrors.GROUP_NAME + " group '" + name
+                        + "': a service needs this name; rename the group"));
             }
         });
         return all;
@@ -170,12 +175,15 @@ public final class ServiceDeployment implements Addon.Deployed {
         if (!work.isEmpty()) {
             log.log(
                     Level.INFO,
-                    "MUSTER-0997 this node is a client, so only the members run " + String.join(", ", work));
+                    ServiceCodes.WORK_DECLARED_ON_CLIENT + " this node is a client, so only the members run "
+                            + String.join(", ", work));
         }
         bindings.stream()
                 .flatMap(ServiceBinding::limitsOnAClient)
                 .forEach(limit -> log.log(
-                        Level.WARNING, "MUSTER-0998 " + limit + ". Use a durable topic, or run that code on a member"));
+                        Level.WARNING,
+                        ServiceCodes.TRANSIENT_CONSUMER_ON_CLIENT + " " + limit
+                                + ". Use a durable topic, or run that code on a member"));
     }
 
     @Override

@@ -17,12 +17,12 @@ final class SqlBinding implements ServiceBinding {
     private List<DatabaseUser> users = List.of();
 
     /** Reports what keeps a method from running with {@code sql = true}, under the problem code of its service. */
-    static void check(Class<?> bean, Method method, int code, Inspection inspection) {
+    static void check(Class<?> bean, Method method, String code, Inspection inspection) {
         String where = bean.getSimpleName() + "." + method.getName();
         boolean transactional = Transactions.declaredOn(bean, method);
         boolean replaceable = method.isAnnotationPresent(Activity.class) && TestDoubles.enabled(inspection.config());
-        inspection.requireDatabase(new DatabaseUser(
-                "MUSTER-" + code + " " + where + ": has sql = true", transactional, replaceable ? bean : null));
+        inspection.requireDatabase(
+                new DatabaseUser(code + " " + where + ": has sql = true", transactional, replaceable ? bean : null));
         if (transactional) {
             JtaTransactions.apart(bean, method).ifPresent(type -> inspection
                     .problems()

@@ -5,6 +5,7 @@ import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
@@ -68,7 +69,7 @@ final class TaskBinding implements ServiceBinding {
     private void singleton(Class<?> bean, String name, Problems problems) {
         if (!SingletonTask.class.isAssignableFrom(bean)) {
             problems.error(
-                    1610,
+                    DeploymentErrors.NOT_A_SINGLETON_TASK,
                     bean.getSimpleName(),
                     "has @ClusterSingleton but nothing to run. Implement " + SingletonTask.class.getName());
         } else if (validName("singleton", name, bean.getSimpleName(), problems)) {
@@ -89,7 +90,7 @@ final class TaskBinding implements ServiceBinding {
                 || (parameters.length == 1 && parameters[0] != ScheduledRun.class)
                 || DiscardedResults.isRefused(method.getReturnType())) {
             problems.error(
-                    1612,
+                    DeploymentErrors.SCHEDULED_SIGNATURE,
                     where,
                     "cannot be scheduled. Make it an instance method that returns when its work is done or"
                             + " returns a Uni, with no"
@@ -105,7 +106,7 @@ final class TaskBinding implements ServiceBinding {
                 }
             }
         } catch (IllegalArgumentException e) {
-            problems.error(1613, where, String.valueOf(e.getMessage()));
+            problems.error(DeploymentErrors.SCHEDULE_TIMES, where, String.valueOf(e.getMessage()));
         }
     }
 
@@ -155,13 +156,16 @@ final class TaskBinding implements ServiceBinding {
             Names.check(what, name);
             return true;
         } catch (IllegalArgumentException e) {
-            problems.error(1611, where, String.valueOf(e.getMessage()));
+            problems.error(DeploymentErrors.TASK_NAME, where, String.valueOf(e.getMessage()));
             return false;
         }
     }
 
     private static void duplicate(String where, String name, String other, Problems problems) {
-        problems.error(1611, where, "has the name '" + name + "' of " + other + ". Set another name in the annotation");
+        problems.error(
+                DeploymentErrors.TASK_NAME,
+                where,
+                "has the name '" + name + "' of " + other + ". Set another name in the annotation");
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.muster.cdi.TopicConsumer;
 import io.muster.cdi.extension.model.Addon;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Stereotypes;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.topic.CloseReason;
@@ -167,7 +169,7 @@ final class TopicBinding implements ServiceBinding {
         try {
             check.run();
         } catch (IllegalArgumentException e) {
-            inspection.problems().error(1635, where, String.valueOf(e.getMessage()));
+            inspection.problems().error(DeploymentErrors.TOPIC_DECLARATION, where, String.valueOf(e.getMessage()));
         }
     }
 
@@ -225,7 +227,7 @@ final class TopicBinding implements ServiceBinding {
                 transientSites.stream()
                         .map(where -> where
                                 + ": a client can publish to a transient topic, but cannot subscribe to"
-                                + " it or open a producer (MUSTER-0974)"));
+                                + " it or open a producer (" + ServiceCodes.TRANSIENT_TOPIC_ON_CLIENT + ")"));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Driver;
@@ -80,7 +81,10 @@ final class WorkflowBinding implements ServiceBinding {
         if (bean.isAnnotationPresent(Activity.class)) {
             inspection
                     .problems()
-                    .error(1673, bean.getSimpleName(), "has @Activity on the class. Put it on each method");
+                    .error(
+                            DeploymentErrors.ACTIVITY_MISPLACED,
+                            bean.getSimpleName(),
+                            "has @Activity on the class. Put it on each method");
         }
         List<Method> methods = methods(bean);
         for (Method method : methods) {
@@ -94,7 +98,7 @@ final class WorkflowBinding implements ServiceBinding {
                 inspection
                         .problems()
                         .error(
-                                1673,
+                                DeploymentErrors.ACTIVITY_MISPLACED,
                                 bean.getSimpleName() + "." + method.getName(),
                                 "overrides an @Activity, so every replay would run it. Repeat the annotation");
             }
@@ -132,7 +136,10 @@ final class WorkflowBinding implements ServiceBinding {
         String where = bean.getSimpleName() + ".run";
         Problems problems = inspection.problems();
         if (!WorkflowCode.class.isAssignableFrom(bean)) {
-            problems.error(1670, where, "is missing from a @Workflow. Implement " + WorkflowCode.class.getName());
+            problems.error(
+                    DeploymentErrors.WORKFLOW_CLASS,
+                    where,
+                    "is missing from a @Workflow. Implement " + WorkflowCode.class.getName());
             return;
         }
         if (Stream.of(bean.getAnnotations())
@@ -141,7 +148,10 @@ final class WorkflowBinding implements ServiceBinding {
                         && (type == Replicated.class
                                 || type.isAnnotationPresent(NormalScope.class)
                                 || type.isAnnotationPresent(Scope.class)))) {
-            problems.error(1670, where, "needs a new instance for each replay. Remove the scope from the class");
+            problems.error(
+                    DeploymentErrors.WORKFLOW_CLASS,
+                    where,
+                    "needs a new instance for each replay. Remove the scope from the class");
         }
         try {
             WorkflowOptions options = new WorkflowOptions(
@@ -156,7 +166,7 @@ final class WorkflowBinding implements ServiceBinding {
                 keyWindows.put(bean, keyWindow);
             }
         } catch (IllegalArgumentException e) {
-            problems.error(1671, where, String.valueOf(e.getMessage()));
+            problems.error(DeploymentErrors.WORKFLOW_OPTIONS, where, String.valueOf(e.getMessage()));
         }
     }
 
@@ -166,18 +176,18 @@ final class WorkflowBinding implements ServiceBinding {
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0
                 || Modifier.isFinal(bean.getModifiers())) {
             problems.error(
-                    1673,
+                    DeploymentErrors.ACTIVITY_MISPLACED,
                     where,
                     "cannot be intercepted, so every replay would run it. Make it a method that is not private, static"
                             + " or final, in a class that is not final");
         } else if (bean.isAnnotationPresent(Workflow.class) || bean.isAnnotationPresent(Replicated.class)) {
             problems.error(
-                    1673,
+                    DeploymentErrors.ACTIVITY_MISPLACED,
                     where,
                     "is an activity in a workflow or a replicated bean. Move it to another bean, and inject that");
         }
         if (annotation.sql()) {
-            SqlBinding.check(bean, method, 1674, inspection);
+            SqlBinding.check(bean, method, DeploymentErrors.ACTIVITY_SQL, inspection);
         }
         try {
             String name = annotation.name().isEmpty() ? where : annotation.name();
@@ -185,7 +195,7 @@ final class WorkflowBinding implements ServiceBinding {
             trial.add(name, options, bean, method, arguments -> null);
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {
-            problems.error(1672, where, String.valueOf(e.getMessage()));
+            problems.error(DeploymentErrors.ACTIVITY_OPTIONS, where, String.valueOf(e.getMessage()));
         }
     }
 

@@ -3,7 +3,14 @@ package io.muster.cdi.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.codes.ConfigCodes;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
+import io.muster.codes.NodeCodes;
+import io.muster.codes.ServiceCodes;
+import io.muster.transport.DisconnectReason;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,85 +20,106 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Keeps an error code from getting a second meaning. A test cannot compare meanings, so it stops the two ways in
- * which one arrives: a second entry in the manual, and a further place in the sources that reuses a number.
- */
+/** Compares the manual and the sources with the declarations of the error codes and command levels. */
 @Tag("slow")
 class ErrorCodeTest {
-    private static final Path PLACES = Checkout.ROOT.resolve("muster-cdi/src/test/resources/error-code-places.txt");
-    private static final Pattern ENTRY =
-            Pattern.compile("(?m)^(?:## MUSTER-|\\| MUSTER-|\\| (?=1\\d{3}( W)? \\|))(\\d{4}) ");
+    private static final List<Class<?>> DECLARATIONS = List.of(
+            NodeCodes.class, ConfigCodes.class, ServiceCodes.class, DeploymentErrors.class, DeploymentWarnings.class);
+    private static final String PROBLEMS = "reference/deployment-problems.md";
     private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/?\\*|//).*$");
-    /** A code in a text, or the number of a deployment problem as an argument or as the result of a case. */
-    private static final Pattern USE =
-            Pattern.compile("(?<=MUSTER-)\\d{4}|(?<=[(,?:>]\\s{0,40})1[0-6]\\d\\d(?=[,;]| :)");
 
     @Test
-    void theManualExplainsEachCodeOnce() throws IOException {
-        Set<String> twice = new TreeSet<>();
+    void theErrorsPageExplainsEachDeclaredCodeOnce() throws Exception {
+        List<String> expected = numbers(NodeCodes.class, ConfigCodes.class, ServiceCodes.class);
+        Stream.of(DisconnectReason.values()).forEach(reason -> expected.add("%04d".formatted(reason.code())));
+        expected.add(number(DeploymentWarnings.JPA_ENTITY));
+        expected.sort(null);
+        assertEquals(expected, listed("errors.md", "(?:##|\\|) MUSTER-(\\d{4}) "));
+    }
+
+    @Test
+    void thePageOfDeploymentProblemsListsTheErrorsAndMarksTheWarnings() throws Exception {
+        assertEquals(numbers(DeploymentErrors.class), listed(PROBLEMS, "\\| (1\\d{3}) \\|"));
+        List<String> warnings = numbers(DeploymentWarnings.class);
+        warnings.remove(number(DeploymentWarnings.JPA_ENTITY));
+        assertEquals(warnings, listed(PROBLEMS, "\\| (1\\d{3}) W \\|"));
+    }
+
+    @Test
+    void aCodeHasOneMeaning() throws Exception {
         Set<String> seen = new TreeSet<>();
-        for (String code : entries()) {
-            if (!seen.add(code)) {
-                twice.add(code);
+        List<String> all = numbers(DECLARATIONS.toArray(Class<?>[]::new));
+        // Released codes do not change, so 1680 keeps both of its meanings.
+        assertEquals(
+                List.of("1680"), all.stream().filter(code -> !seen.add(code)).toList());
+    }
+
+    @Test
+    void everyDeclaredCodeIsUsed() throws IOException {
+        Set<String> unused = new TreeSet<>();
+        for (Class<?> type : DECLARATIONS) {
+            Stream.of(type.getFields()).forEach(field -> unused.add(type.getSimpleName() + "." + field.getName()));
+        }
+        assertTrue(unused.size() > 300, unused::toString);
+        unused.removeAll(find("\\w+(Codes|Errors|Warnings)\\.\\w+").keySet());
+        assertEquals(Set.of(), unused);
+    }
+
+    @Test
+    void noSourceSpellsACodeOrReportsItWithAnotherSeverity() throws IOException {
+        assertEquals(Map.of(), find("MUSTER-\\d{4}|error\\(\\s*DeploymentWarnings|warning\\(\\s*DeploymentErrors"));
+    }
+
+    @Test
+    void noServiceComparesACommandLevelWithANumber() throws IOException {
+        assertEquals(Map.of(), find("[lL]evel(\\(\\w*\\))? ([<>]=?|[=!]=) [2-9]\\b|Level\\(\\w+, [2-9]\\b"));
+    }
+
+    private static String number(String code) {
+        return code.substring("MUSTER-".length());
+    }
+
+    private static List<String> numbers(Class<?>... types) throws IllegalAccessException {
+        List<String> numbers = new ArrayList<>();
+        for (Class<?> type : types) {
+            for (Field field : type.getFields()) {
+                numbers.add(number((String) field.get(null)));
             }
         }
-        // Released codes do not change, so 1680 keeps both of its meanings.
-        assertEquals(Set.of("1680"), twice);
+        numbers.sort(null);
+        return numbers;
     }
 
-    @Test
-    void noCodeIsReportedFromAnUnreviewedPlace() throws IOException {
-        Map<String, Integer> reviewed = Files.readAllLines(PLACES).stream()
-                .filter(line -> !line.startsWith("#"))
-                .map(line -> line.split(" ", -1))
-                .collect(Collectors.toMap(fields -> fields[0], fields -> Integer.parseInt(fields[1])));
-        Map<String, List<String>> places = places();
-        assertTrue(places.size() > 250, places.keySet()::toString);
-        List<String> reused = new ArrayList<>();
-        places.forEach((code, files) -> {
-            if (files.size() > reviewed.getOrDefault(code, 1)) {
-                reused.add(code + " " + files.size() + " " + files);
-            }
-        });
-        assertEquals(
-                "",
-                String.join("\n", reused),
-                "Give a new meaning a new code. If the manual's entry fits the new place, raise its count in "
-                        + PLACES);
+    private static List<String> listed(String page, String entry) throws IOException {
+        String text =
+                Files.readString(Checkout.ROOT.resolve("src/site/markdown").resolve(page));
+        return Pattern.compile("(?m)^" + entry)
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .sorted()
+                .toList();
     }
 
-    private static List<String> entries() throws IOException {
-        Path manual = Checkout.ROOT.resolve("src/site/markdown");
-        String text = Files.readString(manual.resolve("errors.md"))
-                + Files.readString(manual.resolve("reference/deployment-problems.md"));
-        return ENTRY.matcher(text).results().map(entry -> entry.group(2)).toList();
-    }
-
-    /** Returns the name of a file for each use of a code in the libraries. */
-    private static Map<String, List<String>> places() throws IOException {
-        Set<String> codes = new TreeSet<>(entries());
-        // As a plain number, this one is a thousand.
-        codes.remove("1000");
-        Map<String, List<String>> places = new TreeMap<>();
+    /** Returns each match in the code of the libraries, apart from the declarations, with a file that has it. */
+    private static Map<String, Path> find(String regex) throws IOException {
+        Pattern pattern = Pattern.compile(regex);
+        Map<String, Path> found = new TreeMap<>();
         for (String module :
                 List.of("core", "node", "services", "cdi", "cli", "mvstore", "temporal", "serializer-eclipse")) {
             try (Stream<Path> files = Files.walk(Checkout.ROOT.resolve("muster-" + module + "/src/main/java"))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    String source = COMMENT.matcher(Files.readString(file)).replaceAll("");
-                    USE.matcher(source)
-                            .results()
-                            .filter(use -> codes.contains(use.group()) || source.startsWith("-", use.start() - 1))
-                            .forEach(use -> places.computeIfAbsent(use.group(), code -> new ArrayList<>())
-                                    .add(file.getFileName().toString()));
+                    if (!file.getParent().endsWith("codes")) {
+                        String source = COMMENT.matcher(Files.readString(file)).replaceAll("");
+                        pattern.matcher(source).results().forEach(match -> found.put(match.group(), file));
+                    }
                 }
             }
         }
-        return places;
+        return found;
     }
 }

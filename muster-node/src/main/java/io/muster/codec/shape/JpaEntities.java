@@ -1,6 +1,7 @@
 package io.muster.codec.shape;
 
 import io.muster.codec.type.SignaturePath;
+import io.muster.codes.DeploymentWarnings;
 import java.lang.System.Logger;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,7 +22,8 @@ final class JpaEntities {
                 && WARNED.add(type.getName())) {
             LOG.log(
                     Logger.Level.WARNING,
-                    "MUSTER-1680 " + place.full() + ": " + type.getName() + " is a JPA entity. Muster stores a copy,"
+                    DeploymentWarnings.JPA_ENTITY + " " + place.full() + ": " + type.getName()
+                            + " is a JPA entity. Muster stores a copy,"
                             + " which is detached and grows stale, and a lazy proxy or a cycle fails the call. Pass"
                             + " the id, or a record with the fields that are needed");
         }

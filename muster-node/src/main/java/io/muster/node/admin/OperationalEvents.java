@@ -1,6 +1,7 @@
 package io.muster.node.admin;
 
 import io.muster.ClusterEvent;
+import io.muster.codes.NodeCodes;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.env.StorageObserver;
 import io.muster.node.groups.LocalGroup;
@@ -28,8 +29,8 @@ final class OperationalEvents implements StorageObserver {
     @Override
     public void snapshotFailed(int group, Exception cause) {
         // The message may quote the state, which a monitor must not see.
-        String reason =
-                "MUSTER-0204 the snapshot failed with " + cause.getClass().getName() + ": see the node's log";
+        String reason = NodeCodes.NO_SNAPSHOT + " the snapshot failed with "
+                + cause.getClass().getName() + ": see the node's log";
         publish(group, (name, term) -> new ClusterEvent.SnapshotFailed(name, term, node, reason));
     }
 

@@ -5,6 +5,7 @@ import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.apply.Envelope;
 import io.muster.codec.view.Excerpt;
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogStore;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.call.LockedSection;
@@ -183,7 +184,7 @@ final class ReplicaInspection {
 
     private static ServiceException unshown(LocalGroup group, String why) {
         return new ServiceException(
-                "MUSTER-0756",
+                NodeCodes.STATE_NOT_SHOWN,
                 ServiceException.Reason.CONFLICT,
                 "the state of group '" + group.handle().name() + "' cannot be shown: " + why);
     }

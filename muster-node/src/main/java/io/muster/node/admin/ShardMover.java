@@ -5,6 +5,7 @@ import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.MembershipException;
 import io.muster.MusterException;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.LoopRequest;
@@ -65,7 +66,7 @@ public final class ShardMover {
         LocalGroup shard = parts.table().require(group);
         if (directory == null || !shard.driver().placement().placed()) {
             throw impossible(
-                    "MUSTER-0930",
+                    NodeCodes.NOT_PLACEABLE,
                     "group '" + group + "' cannot be placed: name a shard, and set muster.placement.enabled=true on"
                             + " all nodes");
         }
@@ -77,14 +78,14 @@ public final class ShardMover {
 
     private void check(ShardDirectory known, Map<Long, String> wanted, Membership present) {
         if (wanted.isEmpty()) {
-            throw impossible("MUSTER-0930", "a shard needs a replica: name at least one node");
+            throw impossible(NodeCodes.NOT_PLACEABLE, "a shard needs a replica: name at least one node");
         }
         Membership cluster = cluster();
         wanted.forEach((key, id) -> {
             Membership.Member member = cluster.member(key);
             if (member == null || (MemberInfo.of(member).witness() && present.member(key) == null)) {
                 throw impossible(
-                        "MUSTER-0930",
+                        NodeCodes.NOT_PLACEABLE,
                         "node '" + id + "' is a witness or no member: name some of " + MemberInfo.names(cluster));
             }
         });
@@ -93,7 +94,8 @@ public final class ShardMover {
             if (!known.isEnabledOn(id).orElse(true)) {
                 throw new MembershipException(
                         MembershipException.Reason.PENDING,
-                        "MUSTER-0931 member '" + id + "' runs without placement: upgrade it, set"
+                        NodeCodes.MEMBER_WITHOUT_PLACEMENT + " member '" + id
+                                + "' runs without placement: upgrade it, set"
                                 + " muster.placement.enabled=true there and restart it, or stop and remove it");
             }
         }
@@ -192,7 +194,7 @@ public final class ShardMover {
             // A removed node can only return empty, and its replica may be the one that the shard waits for.
             if (mayHold && lacksQuorum(name, group)) {
                 throw impossible(
-                        "MUSTER-0937",
+                        NodeCodes.SHARD_LOST_MAJORITY,
                         name + " has no leader with a majority and may need '" + id + "': start it with its data");
             }
         });
@@ -204,7 +206,7 @@ public final class ShardMover {
                 && members().stream()
                         .anyMatch(member -> member.id().equals(id) && member.state() != Member.State.UNREACHABLE)) {
             throw impossible(
-                    "MUSTER-0934",
+                    NodeCodes.NODE_HOLDS_SHARDS,
                     "node '" + id + "' is running and holds " + held + " shards: drain it first (muster placement"
                             + " drain), and remove it when it holds none");
         }

@@ -7,6 +7,7 @@ import io.muster.MembershipException;
 import io.muster.MusterException;
 import io.muster.RequestException;
 import io.muster.Requests;
+import io.muster.codes.NodeCodes;
 import io.muster.config.PermanentMembers;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.env.NodeLogger;
@@ -74,7 +75,8 @@ public final class TemporaryMembers {
                                 parts.table().commonGroups().getFirst().driver().snapshot(), NodeKey.of(id))) {
             throw new MembershipException(
                     MembershipException.Reason.IMPOSSIBLE,
-                    "MUSTER-0657 node '" + id + "' is running and not in muster.members.permanent, so it would join"
+                    NodeCodes.TEMPORARY_MEMBER_RUNS + " node '" + id
+                            + "' is running and not in muster.members.permanent, so it would join"
                             + " again: stop it, and it leaves by itself");
         }
     }
@@ -132,7 +134,8 @@ public final class TemporaryMembers {
                 if (!refusal.isEmpty()) {
                     LOG.log(
                             Level.WARNING,
-                            () -> "MUSTER-0656 the silent temporary member " + id + " is not removed yet: " + refusal);
+                            () -> NodeCodes.TEMPORARY_MEMBER_STAYS + " the silent temporary member " + id
+                                    + " is not removed yet: " + refusal);
                 }
             }
         }
@@ -159,7 +162,10 @@ public final class TemporaryMembers {
             boolean quorum = parts.view().quorum(first.driver().snapshot(), now);
             reachedAt = quorum ? now : reachedAt;
             if (deadline - now <= 0 || now - reachedAt > LEADERLESS_TIMEOUTS * election.toNanos()) {
-                LOG.log(Level.WARNING, "MUSTER-0656 node " + self + " stops without leaving the cluster: " + problem);
+                LOG.log(
+                        Level.WARNING,
+                        NodeCodes.TEMPORARY_MEMBER_STAYS + " node " + self + " stops without leaving the cluster: "
+                                + problem);
                 break;
             }
             List<String> helpers = glance(first).members().stream()
@@ -174,7 +180,7 @@ public final class TemporaryMembers {
                     break;
                 }
                 // This node moves no more shards, so a refusal that names its replicas is final.
-                deadline = problem.contains("MUSTER-0934") ? now : deadline;
+                deadline = problem.contains(NodeCodes.NODE_HOLDS_SHARDS) ? now : deadline;
                 host.sleep(PAUSE);
             } catch (InterruptedException e) {
                 interrupted = true;

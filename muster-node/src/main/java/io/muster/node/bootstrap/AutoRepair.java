@@ -4,6 +4,7 @@ import io.muster.DataDirectory;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.StorageException;
+import io.muster.codes.NodeCodes;
 import io.muster.discovery.Discovery;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.NodeStorage;
@@ -89,7 +90,8 @@ public final class AutoRepair implements StartupPhase {
         }
         LOG.log(
                 Level.WARNING,
-                () -> "MUSTER-0203 node " + config.node().id() + " gets its data from " + healthyPeers + " again. "
+                () -> NodeCodes.LOG_DAMAGED + " node " + config.node().id() + " gets its data from " + healthyPeers
+                        + " again. "
                         + done.findings() + " Check the disk"
                         + done.aside().map(path -> ", then delete " + path).orElse(""));
         return Optional.of(NodeStorage.Origin.joining(cluster));

@@ -1,6 +1,7 @@
 package io.muster.node.bootstrap;
 
 import io.muster.MusterConfig;
+import io.muster.codes.ConfigCodes;
 import io.muster.discovery.Discovery;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
@@ -233,7 +234,7 @@ public final class ClusterFormation implements StartupPhase {
         }
         int expect = config.peers().bootstrapExpect();
         if (expect == 0) {
-            return "MUSTER-1506 no node that answered has a cluster to join; to bootstrap one,"
+            return ConfigCodes.VOTERS_UNKNOWN + " no node that answered has a cluster to join; to bootstrap one,"
                     + " muster.bootstrap.expect must give the number of initial voters"
                     + (open.isEmpty() ? "" : "; " + open)
                     + failureSuffix();

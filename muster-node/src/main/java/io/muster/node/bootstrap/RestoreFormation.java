@@ -1,6 +1,7 @@
 package io.muster.node.bootstrap;
 
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.discovery.Discovery;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.NodeStorage;
@@ -138,8 +139,9 @@ public final class RestoreFormation implements StartupPhase {
     @Override
     public String waitReason() {
         if (!different().isEmpty()) {
-            return "MUSTER-0753 the nodes " + different() + " hold another backup than this node, which has the "
-                    + backup.description() + ": give all nodes the same file, and restart those that had another";
+            return NodeCodes.DIFFERENT_BACKUPS + " the nodes " + different()
+                    + " hold another backup than this node, which has the " + backup.description()
+                    + ": give all nodes the same file, and restart those that had another";
         }
         String awaited;
         if (needsAll() && !peers.hasEnoughPeers()) {

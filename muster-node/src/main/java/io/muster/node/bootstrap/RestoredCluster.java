@@ -2,6 +2,7 @@ package io.muster.node.bootstrap;
 
 import io.muster.BackupException;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.StagedBackup;
@@ -135,7 +136,7 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
         } else if (backup.isConfigured()) {
             LOG.log(
                     Level.WARNING,
-                    () -> "MUSTER-0754 muster.restore.from: " + backup.file()
+                    () -> NodeCodes.BACKUP_NOT_RESTORED + " muster.restore.from: " + backup.file()
                             + " is not restored, because the peers run"
                             + " a cluster that did not begin with this backup. This node joins it. To restore, stop all"
                             + " nodes and empty their data directories; otherwise remove the key");

@@ -17,6 +17,8 @@ import io.muster.raft.Payload;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +53,9 @@ public enum RefusalCode {
     NOT_READY(20, "", "");
 
     /** The phrase in the message of {@link #UNKNOWN_COMMAND}. */
-    public static final String UNKNOWN_COMMAND_PHRASE = "runs a version that does not know ";
+    static final String UNKNOWN_COMMAND_PHRASE = "runs a version that does not know ";
 
-    /** The phrase in the message of {@link #KEYS_FULL}. */
+    /** The beginning of the name of the limit in {@link #KEYS_FULL}. */
     public static final String KEYS_FULL_PHRASE = "the table of idempotency keys";
 
     private final int number;
@@ -89,22 +91,30 @@ public enum RefusalCode {
 
     /** Returns the code of a refusal that this node has created. */
     public static RefusalCode of(MusterException refusal) {
-        return ofMessage(refusal.getMessage());
+        return switch (refusal) {
+            case UnknownCommandException unknown -> UNKNOWN_COMMAND;
+            case OverloadedException full -> full.limit().startsWith(KEYS_FULL_PHRASE) ? KEYS_FULL : OVERLOADED;
+            case CommandRejectedException rejected ->
+                rejected.reason() == CommandRejectedException.Reason.NOT_ENCODABLE ? NOT_ENCODABLE : TOO_LARGE;
+            case MembershipException change ->
+                first(code -> code.membership == change.reason()).orElse(NOT_READY);
+            default ->
+                first(code -> code.phrase.isEmpty() && code.start.equals(refusal.code()))
+                        .orElse(NOT_READY);
+        };
     }
 
     /** Returns the code of a reply whose outcome is not {@link Call.Reply#APPLIED}. */
     public static RefusalCode of(Call.Reply reply) {
-        return Stream.of(values())
-                .filter(code -> code.number == reply.index())
-                .findFirst()
-                .orElseGet(() -> ofMessage(message(reply)));
+        return first(code -> code.number == reply.index()).orElseGet(() -> {
+            String message = message(reply);
+            return first(code -> message.startsWith(code.start) && message.contains(code.phrase))
+                    .orElseThrow();
+        });
     }
 
-    private static RefusalCode ofMessage(String message) {
-        return Stream.of(values())
-                .filter(code -> message.startsWith(code.start) && message.contains(code.phrase))
-                .findFirst()
-                .orElseThrow();
+    private static Optional<RefusalCode> first(Predicate<RefusalCode> test) {
+        return Stream.of(values()).filter(test).findFirst();
     }
 
     /** Returns the leader's message in a reply. */

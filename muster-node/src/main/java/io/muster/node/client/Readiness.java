@@ -2,6 +2,7 @@ package io.muster.node.client;
 
 import io.muster.ClusterStatus.Phase;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.config.PermanentMembers;
 import io.muster.node.env.LogSpace;
 import io.muster.node.env.NodeHealth;
@@ -28,9 +29,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether this node is ready to serve a group, by the standard that {@code muster.health} configures. */
 public final class Readiness {
     /** The error code for a group in which no voter is configured to be eligible as leader. */
-    public static final String NO_ELIGIBLE_LEADER = "MUSTER-0605";
+    public static final String NO_ELIGIBLE_LEADER = NodeCodes.NO_ELIGIBLE_LEADER;
 
-    private static final String NOT_READY = "MUSTER-0103";
     private static final int FAULT_TOLERANT_VOTERS = 3;
     private static final Duration REPLACEMENT_WAIT = Duration.ofMinutes(5);
 
@@ -111,7 +111,7 @@ public final class Readiness {
         }
         if (!seen.recovered()) {
             return new Reason(
-                    NOT_READY,
+                    NodeCodes.NOT_READY,
                     "recovering: index " + state.applied() + " of "
                             + seen.status().commit() + " is applied");
         }
@@ -128,10 +128,10 @@ public final class Readiness {
             return null;
         }
         if (seen.status().leaderCommit() <= state.applied()) {
-            return new Reason(NOT_READY, "not caught up: the leader has not reported its commit index yet");
+            return new Reason(NodeCodes.NOT_READY, "not caught up: the leader has not reported its commit index yet");
         }
         return new Reason(
-                NOT_READY,
+                NodeCodes.NOT_READY,
                 "not caught up: index " + state.applied() + " is applied, the leader has committed "
                         + seen.status().leaderCommit() + ", behind for " + lagMillis + " ms");
     }
@@ -145,7 +145,8 @@ public final class Readiness {
         ReplicaStanding own = state.standing();
         if (divergence != null && own.kind() == ReplicaStanding.Kind.STOPPED && own.isDisputed()) {
             return new Reason(
-                    NOT_READY, "no entry is committed, because too few members follow the log: " + divergence);
+                    NodeCodes.NOT_READY,
+                    "no entry is committed, because too few members follow the log: " + divergence);
         }
         return null;
     }
@@ -162,7 +163,8 @@ public final class Readiness {
                 || context.peerAdmission().wasQuarantined();
         if (report.leader() == 0 && lostData) {
             refilling.add(state);
-            return new Reason(NOT_READY, "this node has lost its data, and has not heard from the shard's leader yet");
+            return new Reason(
+                    NodeCodes.NOT_READY, "this node has lost its data, and has not heard from the shard's leader yet");
         }
         Membership.Member own = report.members().member(context.self());
         boolean refills = own != null
@@ -176,7 +178,7 @@ public final class Readiness {
             return null;
         }
         refilling.add(state);
-        return new Reason(NOT_READY, "a lost replica is being restored");
+        return new Reason(NodeCodes.NOT_READY, "a lost replica is being restored");
     }
 
     /**
@@ -197,7 +199,7 @@ public final class Readiness {
         Electorate electorate = seen.members().electorate();
         if (electorate.voters().size() == 0) {
             return new Reason(
-                    "MUSTER-0102",
+                    NodeCodes.NO_QUORUM,
                     "no member has reported a leader of this group to this client; check muster.peers, and that the"
                             + " members run this group"
                             + context.peerAdmission().rejections());
@@ -226,7 +228,7 @@ public final class Readiness {
             return null;
         }
         return new Reason(
-                NOT_READY,
+                NodeCodes.NOT_READY,
                 reached.stream()
                         .map(each -> "; " + MemberInfo.of(each).id() + " "
                                 + state.peers().of(each.key(), now).kind().text())
@@ -240,17 +242,17 @@ public final class Readiness {
             return Reason.of(failure);
         }
         if (health.phase() == Phase.STARTING) {
-            return new Reason(NOT_READY, "this node is starting");
+            return new Reason(NodeCodes.NOT_READY, "this node is starting");
         }
         if (health.isStopping()) {
-            return new Reason(NOT_READY, "this node is stopping");
+            return new Reason(NodeCodes.NOT_READY, "this node is stopping");
         }
         String noSegment = health.noSegment();
         if (noSegment != null) {
             return Reason.of(noSegment);
         }
         return health.logSpace() == LogSpace.NONE
-                ? new Reason("MUSTER-0201", "log writes have not resumed since the disk filled up")
+                ? new Reason(NodeCodes.DISK_FULL, "log writes have not resumed since the disk filled up")
                 : null;
     }
 
@@ -265,7 +267,7 @@ public final class Readiness {
             return witness == null ? null : removed("node " + witness + " does not list it");
         }
         return group.members().isEmpty()
-                ? new Reason("MUSTER-0603", "this node has not been admitted yet" + admission.rejections())
+                ? new Reason(NodeCodes.NOT_A_MEMBER, "this node has not been admitted yet" + admission.rejections())
                 : removed("the members are " + MemberInfo.names(group));
     }
 
@@ -275,7 +277,7 @@ public final class Readiness {
                 ? "It asks to join again, which needs a quorum of the members"
                 : "To add it again, run: muster members add " + node.id() + " " + node.advertise();
         return new Reason(
-                "MUSTER-0603", "this node was removed and is no longer a member; " + evidence + ". " + remedy);
+                NodeCodes.NOT_A_MEMBER, "this node was removed and is no longer a member; " + evidence + ". " + remedy);
     }
 
     /**
@@ -307,7 +309,7 @@ public final class Readiness {
                         + contact(electorate.outgoing())
                 : "";
         return new Reason(
-                "MUSTER-0102",
+                NodeCodes.NO_QUORUM,
                 "no leader with a quorum: this node is in contact with " + contact(voters) + outgoing
                         + context.peerAdmission().rejections());
     }

@@ -4,6 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.ClusterStatus.Phase;
 import io.muster.Member;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.Worker;
 import io.muster.node.divergence.DiscardedValues;
 import io.muster.node.divergence.DivergenceDetector;
@@ -224,7 +225,7 @@ public final class StatusView {
             warning = joined(warning, discarded == null ? null : discarded.warning());
         }
         return warning == null && !quorum(seen, now) && readiness.awaitsRelease(seen)
-                ? "MUSTER-0102 this group starts when a majority of the members runs a version that has it"
+                ? NodeCodes.NO_QUORUM + " this group starts when a majority of the members runs a version that has it"
                 : warning;
     }
 

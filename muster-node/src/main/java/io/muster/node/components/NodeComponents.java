@@ -2,6 +2,7 @@ package io.muster.node.components;
 
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.StatusView;
@@ -65,7 +66,7 @@ public record NodeComponents(
     public void requireMember() {
         if (config.client()) {
             throw new ServiceException(
-                    "MUSTER-0654",
+                    NodeCodes.ADMINISTRATION_ON_CLIENT,
                     ServiceException.Reason.MISUSE,
                     "node '" + config.node().id() + "' is a client, and administers nothing: call a member");
         }

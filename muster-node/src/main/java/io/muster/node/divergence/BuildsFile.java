@@ -3,6 +3,7 @@ package io.muster.node.divergence;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codes.NodeCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
@@ -89,7 +90,8 @@ public final class BuildsFile {
         } catch (UncheckedIOException e) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0202 cannot record this node's build, so the next start may overlook changed code: "
+                    NodeCodes.LOG_FAILED
+                            + " cannot record this node's build, so the next start may overlook changed code: "
                             + e.getMessage());
         }
     }

@@ -1,6 +1,7 @@
 package io.muster.node.divergence;
 
 import io.muster.ApplyHaltedException;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.KeptSnapshots;
@@ -21,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("apply")
 public final class DiscardedValues {
-    private static final String CODE = "MUSTER-0622";
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int NAMES_MAX = 16;
 
@@ -48,8 +48,9 @@ public final class DiscardedValues {
         } catch (IOException | UncheckedIOException e) {
             ApplyHaltedException halted = new ApplyHaltedException(
                     snapshot.snapshot().last().index(),
-                    CODE + " this build has no field for " + values + " of group " + name + ", and cannot keep the"
-                            + " snapshot that has them (" + e.getMessage() + "). Make room, or name them in @Dropped",
+                    NodeCodes.VALUES_LEFT_OUT + " this build has no field for " + values + " of group " + name
+                            + ", and cannot keep the" + " snapshot that has them (" + e.getMessage()
+                            + "). Make room, or name them in @Dropped",
                     null);
             halted.initCause(e);
             throw halted;
@@ -79,7 +80,8 @@ public final class DiscardedValues {
         }
         return places.isEmpty()
                 ? null
-                : CODE + " group " + name + " was loaded without the values of " + String.join("; of ", places)
+                : NodeCodes.VALUES_LEFT_OUT + " group " + name + " was loaded without the values of "
+                        + String.join("; of ", places)
                         + ". Restore the fields, or name them in @Dropped. Delete a kept file that you do not need";
     }
 }

@@ -7,6 +7,7 @@ import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.codec.PortableDigest;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.MemberInfo;
@@ -37,7 +38,7 @@ public final class DivergenceDetector {
     /** See {@link #buildOfState}. */
     public static final long ANY_BUILD = 2;
 
-    static final String CODE = "MUSTER-0608";
+    static final String CODE = NodeCodes.DIVERGED;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 

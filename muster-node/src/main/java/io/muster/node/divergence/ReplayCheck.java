@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("apply")
 public final class ReplayCheck {
-    static final String CODE = "MUSTER-0621";
+    static final String CODE = NodeCodes.REPLAYED_BY_CHANGED_CODE;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 

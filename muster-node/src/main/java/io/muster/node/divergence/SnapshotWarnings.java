@@ -2,6 +2,7 @@ package io.muster.node.divergence;
 
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -50,7 +51,8 @@ public final class SnapshotWarnings {
                 ? null
                 : failure instanceof NotEncodableException known
                         ? StateFindings.describe(known)
-                        : "the last one failed with " + failure.getClass().getName() + "; see MUSTER-0204 in the log";
+                        : "the last one failed with " + failure.getClass().getName() + "; see " + NodeCodes.NO_SNAPSHOT
+                                + " in the log";
         update();
     }
 
@@ -63,12 +65,12 @@ public final class SnapshotWarnings {
         changes.addAll(snapshotChanges);
         List<String> parts = new ArrayList<>();
         if (!failures.isEmpty()) {
-            parts.add("MUSTER-0660 group " + group + " cannot take snapshots or backups, so its log keeps growing: "
-                    + String.join("; ", failures));
+            parts.add(NodeCodes.SNAPSHOTS_FAIL + " group " + group
+                    + " cannot take snapshots or backups, so its log keeps growing: " + String.join("; ", failures));
         }
         if (!changes.isEmpty()) {
-            parts.add("MUSTER-0661 group " + group + " would behave differently after a restore from a snapshot: "
-                    + String.join("; ", changes));
+            parts.add(NodeCodes.RESTORE_WOULD_DIFFER + " group " + group
+                    + " would behave differently after a restore from a snapshot: " + String.join("; ", changes));
         }
         String next = parts.isEmpty() ? null : String.join("; ", parts);
         if (next != null && !Objects.equals(next, warning)) {

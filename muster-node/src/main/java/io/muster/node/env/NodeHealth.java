@@ -7,6 +7,7 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.StorageException;
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogDamagedException;
 import io.muster.log.LogFailedException;
 import io.muster.raft.InvariantViolation;
@@ -209,9 +210,9 @@ public final class NodeHealth {
                 StorageException.Reason.CORRUPT.code() + " a snapshot is damaged: " + message
                         + ". Restart this node: it gets its data from the others";
             case InvariantViolation broken ->
-                "MUSTER-9001 a safety rule is broken, this node stops taking part: " + message;
+                NodeCodes.BROKEN_INVARIANT + " a safety rule is broken, this node stops taking part: " + message;
             default ->
-                "MUSTER-9002 "
+                NodeCodes.THREAD_FAILED + " "
                         + switch (part) {
                             case LOG -> "the log thread";
                             case APPLIER -> "the applier";

@@ -1,5 +1,6 @@
 package io.muster.node.env;
 
+import io.muster.codes.NodeCodes;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
@@ -49,7 +50,7 @@ public final class ServiceTime {
             System.getLogger(NodeLogger.NAME)
                     .log(
                             Level.WARNING,
-                            "MUSTER-0711 the log time of the services is " + lead / 1000
+                            NodeCodes.CLOCK_DIFFERS + " the log time of the services is " + lead / 1000
                                     + " s ahead of this node's clock, so a clock is or was wrong. Their timers go on,"
                                     + " a fifth slower, until the clock has caught up");
         }

@@ -1,5 +1,6 @@
 package io.muster.node.env;
 
+import io.muster.codes.NodeCodes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Queue;
@@ -56,7 +57,10 @@ public final class ShortTasks {
             start(task);
         } catch (OutOfMemoryError e) {
             if (waiting.isEmpty()) {
-                LOG.log(Level.WARNING, "MUSTER-0207 cannot start thread " + name + ", retrying: " + e.getMessage());
+                LOG.log(
+                        Level.WARNING,
+                        NodeCodes.RESOURCE_EXHAUSTED + " cannot start thread " + name + ", retrying: "
+                                + e.getMessage());
             }
             if (!waiting.offer(task)) {
                 task.run();

@@ -2,6 +2,7 @@ package io.muster.node.groups;
 
 import io.muster.ClusterEvent;
 import io.muster.Consistency;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.client.Watches;
@@ -320,7 +321,7 @@ public final class GroupReconciler {
         if (handler == null || taken) {
             LOG.log(
                     Level.ERROR,
-                    () -> "MUSTER-0607 group '" + created.name + "' does not run here: " + problem
+                    () -> NodeCodes.NO_SUCH_GROUP + " group '" + created.name + "' does not run here: " + problem
                             + ". Until it does, or is deleted, it keeps the log of this node from shrinking");
             table.absent(created.name, created.id, problem);
             return;

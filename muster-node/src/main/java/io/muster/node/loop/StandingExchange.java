@@ -3,6 +3,7 @@ package io.muster.node.loop;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.membership.LeaderPlacement;
@@ -54,7 +55,8 @@ final class StandingExchange {
             System.getLogger(NodeLogger.NAME)
                     .log(
                             Level.WARNING,
-                            "MUSTER-0208 this node stores entries much later than its peers, and gives up the"
+                            NodeCodes.SLOW_DISK
+                                    + " this node stores entries much later than its peers, and gives up the"
                                     + " leadership of group " + group.name() + ". Check its disk");
         }
         if (!group.state().none() && (repeats || !own.equals(sent))) {

@@ -1,6 +1,7 @@
 package io.muster.node.peer;
 
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeEnvironment;
@@ -195,7 +196,7 @@ public final class ClockGuard implements InstantSource {
     }
 
     private String warning() {
-        return "MUSTER-0711 the clock of node " + id + " is " + Math.abs(skew) + " ms "
+        return NodeCodes.CLOCK_DIFFERS + " the clock of node " + id + " is " + Math.abs(skew) + " ms "
                 + (skew > 0 ? "ahead of" : "behind")
                 + " the median of the voters, and muster.clock.max-skew is " + maxSkew
                 + " ms. While this node leads, log time "

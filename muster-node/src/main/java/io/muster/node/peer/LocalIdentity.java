@@ -1,5 +1,6 @@
 package io.muster.node.peer;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
@@ -120,7 +121,7 @@ public final class LocalIdentity {
         }
         // Under the old id no member could tell this directory from the lost one.
         renewed = true;
-        rejected("MUSTER-0604 " + text);
+        rejected(NodeCodes.AWAITING_READMISSION + " " + text);
         NodeMetadata before = metadata.current();
         metadata.change(before.renewed(environment.random().nextLong() | 1));
         entered(text, before);
@@ -128,7 +129,7 @@ public final class LocalIdentity {
 
     private void quarantine(String text) {
         // Sets the reason first, so that no other thread sees the quarantine without it.
-        rejected("MUSTER-0604 " + text);
+        rejected(NodeCodes.AWAITING_READMISSION + " " + text);
         NodeMetadata before = metadata.current();
         if (!before.quarantined() && metadata.isPersistent()) {
             metadata.change(before.inQuarantine());
@@ -140,7 +141,7 @@ public final class LocalIdentity {
         version++;
         if (!before.quarantined()) {
             unannounced |= state() == State.QUARANTINED;
-            LOG.log(Level.WARNING, () -> "MUSTER-0604 " + text);
+            LOG.log(Level.WARNING, () -> NodeCodes.AWAITING_READMISSION + " " + text);
         }
     }
 
@@ -188,7 +189,8 @@ public final class LocalIdentity {
         String last = rejection;
         return last != null || state() != State.QUARANTINED
                 ? last
-                : "MUSTER-0604 this node has lost data that other members recorded; it cannot vote or lead until the"
+                : NodeCodes.AWAITING_READMISSION
+                        + " this node has lost data that other members recorded; it cannot vote or lead until the"
                         + " leader readmits it";
     }
 

@@ -1,6 +1,7 @@
 package io.muster.node.peer;
 
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClientIds;
 import io.muster.config.PermanentMembers;
 import io.muster.duty.ConfinedTo;
@@ -365,7 +366,8 @@ public final class PeerAdmission implements HandshakePolicy {
             warnedAt = now;
             LOG.log(
                     Level.WARNING,
-                    () -> "MUSTER-0604 " + what + ". If it is, there are two clusters now, and what one of them accepts"
+                    () -> NodeCodes.AWAITING_READMISSION + " " + what
+                            + ". If it is, there are two clusters now, and what one of them accepts"
                             + " will be lost. " + remedy
                             + ". If it belongs to another cluster, correct its muster.peers");
         }

@@ -1,6 +1,7 @@
 package io.muster.node.release;
 
 import io.muster.codec.state.Baseline;
+import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
@@ -109,7 +110,8 @@ final class Donor {
         if (failure != null) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0612 this node cannot supply the state of group " + group.name() + " to the next release",
+                    NodeCodes.SWITCH_WAITS + " this node cannot supply the state of group " + group.name()
+                            + " to the next release",
                     failure);
             sender = null;
         } else if (sender != null) {

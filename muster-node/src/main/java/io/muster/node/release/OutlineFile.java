@@ -4,6 +4,7 @@ import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codes.NodeCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
@@ -164,7 +165,8 @@ public final class OutlineFile {
         } catch (UncheckedIOException e) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0202 cannot record this node's build, so the next start may overlook a changed type: "
+                    NodeCodes.LOG_FAILED
+                            + " cannot record this node's build, so the next start may overlook a changed type: "
                             + e.getMessage());
         }
     }

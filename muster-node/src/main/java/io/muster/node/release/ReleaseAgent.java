@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
@@ -152,7 +153,10 @@ final class ReleaseAgent implements ReleasedState.Observer {
         try {
             return Optional.of(step(group.view()) ? BUSY : IDLE);
         } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "MUSTER-0612 a step of the releases of group " + group.name() + " failed", e);
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.SWITCH_WAITS + " a step of the releases of group " + group.name() + " failed",
+                    e);
             return Optional.of(IDLE);
         }
     }

@@ -3,6 +3,7 @@ package io.muster.node.release;
 import io.muster.CallInterruptedException;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
+import io.muster.codes.NodeCodes;
 import io.muster.node.call.LockedSection;
 import io.muster.node.state.ReleaseView;
 import io.muster.raft.Payload;
@@ -21,7 +22,6 @@ import java.util.function.BooleanSupplier;
 /** One command with which an operator ends the wait of a switch. Runs on the caller's thread. */
 public final class ReleaseCommands {
 
-    private static final String CODE = "MUSTER-0614";
     private static final Duration POLL = Duration.ofMillis(10);
     private static final int RESEND_POLLS = 25;
 
@@ -122,7 +122,9 @@ public final class ReleaseCommands {
         for (int polls = 0; !done.getAsBoolean(); polls++) {
             if (deadline - group.now() <= 0) {
                 throw new ServiceException(
-                        CODE, Reason.UNKNOWN, "group '" + group.name() + "': " + what + " in time. Look at its status");
+                        NodeCodes.RELEASE_COMMAND_REFUSED,
+                        Reason.UNKNOWN,
+                        "group '" + group.name() + "': " + what + " in time. Look at its status");
             }
             if (polls % RESEND_POLLS == 0) {
                 action.run();
@@ -141,6 +143,7 @@ public final class ReleaseCommands {
     }
 
     static ServiceException refused(String group, String why) {
-        return new ServiceException(CODE, Reason.CONFLICT, "group '" + group + "': " + why);
+        return new ServiceException(
+                NodeCodes.RELEASE_COMMAND_REFUSED, Reason.CONFLICT, "group '" + group + "': " + why);
     }
 }

@@ -1,6 +1,8 @@
 package io.muster.node.release;
 
 import io.muster.Administration.ReleaseStatus;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.remote.ReplicaReads;
 import io.muster.node.state.ReleaseView;
@@ -19,11 +21,6 @@ import org.jspecify.annotations.Nullable;
  * new node stays unready while its trial has not passed or a switch is due. Thread-safe.
  */
 final class ReleaseHealth {
-
-    private static final String STANDBY = "MUSTER-0610 ";
-    private static final String TRIAL_FAILED = "MUSTER-0611 ";
-    private static final String WAITS = "MUSTER-0612 ";
-    private static final String NOT_IN_FORCE = "MUSTER-0613 ";
 
     private static final long STALLED_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -112,7 +109,8 @@ final class ReleaseHealth {
         Duration pause = pause(view);
         return pause.compareTo(timeout) <= 0 || view.ledger().isApproved(group.own())
                 ? null
-                : WAITS + "the switch to release " + ReleaseLedger.name(group.own()) + " may pause writes for "
+                : NodeCodes.SWITCH_WAITS + " the switch to release " + ReleaseLedger.name(group.own())
+                        + " may pause writes for "
                         + pause.toMillis() + " ms, longer than muster.write.timeout: run 'muster release switch' to"
                         + " begin it";
     }
@@ -127,7 +125,7 @@ final class ReleaseHealth {
             if (!group.asksForReleases()) {
                 return idleMigration(group);
             }
-            return early || !quorum ? null : STANDBY + "the first release is opening" + lastAbort(view);
+            return early || !quorum ? null : NodeCodes.STANDBY + " the first release is opening" + lastAbort(view);
         }
         if (view.replica() && (early || !quorum)) {
             return null;
@@ -143,13 +141,16 @@ final class ReleaseHealth {
         String migration = group.state().release().code().migration();
         return migration == null
                 ? null
-                : "MUSTER-1604 " + migration + ": is a @Migrate that would never run, because this cluster has no"
+                : DeploymentErrors.MIGRATION + " " + migration
+                        + ": is a @Migrate that would never run, because this cluster has no"
                         + " releases. Deploy muster.release=auto first, without the migration";
     }
 
     private @Nullable String whyNotAdmitted(ReleaseView view) {
         if (view.replica()) {
-            return view.confirmed() ? null : STANDBY + "this node has not confirmed that its release is active yet";
+            return view.confirmed()
+                    ? null
+                    : NodeCodes.STANDBY + " this node has not confirmed that its release is active yet";
         }
         String waits = waitsFor(view);
         if (waits != null) {
@@ -159,7 +160,8 @@ final class ReleaseHealth {
             return noReplica(view);
         }
         if (view.trial() == null || !view.announced() || !outline.isSettled(view)) {
-            return STANDBY + "this node runs another release, and has not finished its trial with the group's state";
+            return NodeCodes.STANDBY
+                    + " this node runs another release, and has not finished its trial with the group's state";
         }
         long desired = group.desired(view);
         // A release that has failed its trial does not come, and the rollout that replaces it must go on.
@@ -169,11 +171,12 @@ final class ReleaseHealth {
                         && !each.problem().isEmpty());
         return (failed || desired == view.ledger().active()) && view.ledger().pending() == null
                 ? null
-                : STANDBY + "the group is switching to release " + ReleaseLedger.name(desired) + lastAbort(view);
+                : NodeCodes.STANDBY + " the group is switching to release " + ReleaseLedger.name(desired)
+                        + lastAbort(view);
     }
 
     private String noReplica(ReleaseView view) {
-        return STANDBY + "this node is on standby, and reaches no node of the active release "
+        return NodeCodes.STANDBY + " this node is on standby, and reaches no node of the active release "
                 + ReleaseLedger.name(view.ledger().active());
     }
 
@@ -205,12 +208,13 @@ final class ReleaseHealth {
     }
 
     private String disputed() {
-        return WAITS + "the rollout waits, because replicas have differed. " + DivergenceDetector.remedy(group.name());
+        return NodeCodes.SWITCH_WAITS + " the rollout waits, because replicas have differed. "
+                + DivergenceDetector.remedy(group.name());
     }
 
     private String withoutBase(ReleaseLedger ledger, Switch pending) {
         String reason = replay.obstacle();
-        return WAITS + "the switch to release " + ReleaseLedger.name(pending.target())
+        return NodeCodes.SWITCH_WAITS + " the switch to release " + ReleaseLedger.name(pending.target())
                 + " waits for a node of release " + ReleaseLedger.name(ledger.active())
                 + ", because no snapshot here or on a reachable member covers its writes up to index "
                 + pending.lastCommand() + (reason == null ? "" : ", and " + reason)
@@ -219,7 +223,7 @@ final class ReleaseHealth {
     }
 
     private static String failedTrial(long release, String node, String problem) {
-        return TRIAL_FAILED + "release " + ReleaseLedger.name(release) + " on node '" + node
+        return NodeCodes.TRIAL_FAILED + " release " + ReleaseLedger.name(release) + " on node '" + node
                 + "' cannot take the state: " + problem;
     }
 
@@ -229,10 +233,12 @@ final class ReleaseHealth {
         if (view.ledger().active() == 0) {
             String found = obstacle.get();
             if (found != null && group.hasKey()) {
-                return NOT_IN_FORCE + "muster.release is not in force yet, because " + found
+                return NodeCodes.RELEASES_NOT_IN_FORCE + " muster.release is not in force yet, because " + found
                         + ". Until all members run this build with the key, do not change a write";
             }
-            return view.ledger().aborts() == 0 ? null : NOT_IN_FORCE + "no release has opened yet" + lastAbort(view);
+            return view.ledger().aborts() == 0
+                    ? null
+                    : NodeCodes.RELEASES_NOT_IN_FORCE + " no release has opened yet" + lastAbort(view);
         }
         String waits = waitsFor(view);
         if (waits != null) {
@@ -258,7 +264,7 @@ final class ReleaseHealth {
             if (waits != null) {
                 return waits;
             }
-            return STANDBY
+            return NodeCodes.STANDBY + " "
                     + (ledger.pending() != null
                             ? "the group is switching to another release"
                             : "the leader is on standby, and has not found a node of the active release to lead");
@@ -268,10 +274,10 @@ final class ReleaseHealth {
             return null;
         }
         if (group.state().isReplaying()) {
-            return STANDBY + "the leader is replaying its log, and does not know the active release yet";
+            return NodeCodes.STANDBY + " the leader is replaying its log, and does not know the active release yet";
         }
         return ledger.active() == 0 && asks && group.state().lastCommand() == 0 && obstacle.get() == null
-                ? STANDBY + "the first release is opening" + lastAbort(view)
+                ? NodeCodes.STANDBY + " the first release is opening" + lastAbort(view)
                 : null;
     }
 

@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
 import io.muster.release.Preparation;
@@ -95,7 +96,7 @@ final class ReleaseLog {
         if (ledger.opened() != resolved) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0612 group " + group.name() + " has aborted a switch" + pause + ", "
+                    NodeCodes.SWITCH_WAITS + " group " + group.name() + " has aborted a switch" + pause + ", "
                             + ledger.abortReason());
         }
         if (ledger.active() != 0) {

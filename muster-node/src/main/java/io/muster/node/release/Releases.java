@@ -4,6 +4,7 @@ import io.muster.Administration.ReleaseStatus;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
@@ -74,9 +75,9 @@ public final class Releases {
         if (unreadable == null) {
             return key.mode();
         }
-        String problem =
-                "MUSTER-0613 muster.release cannot name the code of group " + group + ", because the class file of "
-                        + unreadable + " cannot be read. Set the key to the version of your build";
+        String problem = NodeCodes.RELEASES_NOT_IN_FORCE + " muster.release cannot name the code of group " + group
+                + ", because the class file of " + unreadable
+                + " cannot be read. Set the key to the version of your build";
         if (key.mode() == ReleaseKey.Mode.ON) {
             throw new DeploymentRejectedException(List.of(problem));
         }
@@ -139,7 +140,8 @@ public final class Releases {
                     && !config.membership().witness()) {
                 LOG.log(
                         Level.WARNING,
-                        "MUSTER-0613 muster.release does not cover group " + name + ", whose state machine has no"
+                        NodeCodes.RELEASES_NOT_IN_FORCE + " muster.release does not cover group " + name
+                                + ", whose state machine has no"
                                 + " codeVersion(): add one, or never change what its commands do");
             }
         });

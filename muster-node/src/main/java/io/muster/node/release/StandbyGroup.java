@@ -5,6 +5,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.Requests;
+import io.muster.codes.NodeCodes;
 import io.muster.node.remote.RemoteGroup;
 import io.muster.read.ReadOptions;
 import java.util.List;
@@ -50,7 +51,7 @@ record StandbyGroup(ReleasedGroup group, ReleaseHealth health) implements Remote
     public MusterException unanswered(ReadOptions options, long seen, String reason) {
         return new NotReadyException(
                 Phase.RUNNING,
-                Objects.requireNonNullElse(health.waitsFor(group.view()), "MUSTER-0610 " + reason),
+                Objects.requireNonNullElse(health.waitsFor(group.view()), NodeCodes.STANDBY + " " + reason),
                 null);
     }
 
@@ -58,7 +59,8 @@ record StandbyGroup(ReleasedGroup group, ReleaseHealth health) implements Remote
     public MusterException cannotRun(String why) {
         return new NotReadyException(
                 Phase.RUNNING,
-                "MUSTER-0610 this node is on standby, and the active release cannot run this read. It would need a"
+                NodeCodes.STANDBY
+                        + " this node is on standby, and the active release cannot run this read. It would need a"
                         + " copy of the state, but " + why + ". Call it when this node's release is active",
                 null);
     }

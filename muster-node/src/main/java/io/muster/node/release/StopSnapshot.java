@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
@@ -37,7 +38,7 @@ final class StopSnapshot {
         } catch (IOException | RuntimeException e) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0204 no snapshot of group " + group.name() + " at the stop: " + e.getMessage()
+                    NodeCodes.NO_SNAPSHOT + " no snapshot of group " + group.name() + " at the stop: " + e.getMessage()
                             + ". Changed code can take over only from another node's state");
         }
     }

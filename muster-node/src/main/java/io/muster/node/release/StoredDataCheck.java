@@ -7,6 +7,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.codes.NodeCodes;
 import io.muster.node.storage.NodeStorage;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -62,7 +63,8 @@ public final class StoredDataCheck {
         for (Map.Entry<String, CommandHandler> group : handlers.entrySet()) {
             String problem = check(group.getKey(), Objects.requireNonNull(ids.get(group.getKey())), group.getValue());
             if (problem != null) {
-                return "MUSTER-0611 this build cannot take the state of group " + group.getKey() + ": " + problem;
+                return NodeCodes.TRIAL_FAILED + " this build cannot take the state of group " + group.getKey() + ": "
+                        + problem;
             }
         }
         return null;

@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
+import io.muster.codes.NodeCodes;
 import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
@@ -57,7 +58,7 @@ public final class ClientGroup extends GroupAccess implements RemoteGroup {
     @Override
     public MusterException cannotRun(String why) {
         return new ServiceException(
-                "MUSTER-0652",
+                NodeCodes.READ_ON_CLIENT,
                 ServiceException.Reason.MISUSE,
                 "this node is a client, and the members cannot run this read. It would need a copy of the state, but "
                         + why

@@ -1,5 +1,6 @@
 package io.muster.node.resync;
 
+import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.divergence.Repair;
 import io.muster.node.env.NodeLogger;
@@ -64,7 +65,10 @@ public final class Repairs {
             try {
                 step();
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "MUSTER-0608 a step of the repair of group " + group.name() + " failed", e);
+                LOG.log(
+                        Level.WARNING,
+                        NodeCodes.DIVERGED + " a step of the repair of group " + group.name() + " failed",
+                        e);
                 return Optional.of(STALLED);
             }
             return Optional.of(POLL);

@@ -4,6 +4,7 @@ import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codes.NodeCodes;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeLogger;
@@ -33,7 +34,6 @@ import java.util.concurrent.TimeoutException;
  * never changed.
  */
 public final class StateAdoption {
-    private static final String CODE = "MUSTER-0623";
     private static final String TOPIC = "muster.adopt";
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration PROBE = Duration.ofSeconds(2);
@@ -237,7 +237,8 @@ public final class StateAdoption {
         }
 
         ServiceException failure(Reason reason, String why) {
-            return new ServiceException(CODE, reason, "cannot adopt a state in group '" + group + "': " + why);
+            return new ServiceException(
+                    NodeCodes.STATE_NOT_ADOPTED, reason, "cannot adopt a state in group '" + group + "': " + why);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.node.shutdown;
 
 import io.muster.Host;
+import io.muster.codes.NodeCodes;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopRequest;
@@ -54,7 +55,8 @@ public final class QuorumHold {
                 if (first) {
                     LOG.log(
                             Level.WARNING,
-                            () -> "MUSTER-0658 node " + parts.config().node().id() + " delays its stop by up to "
+                            () -> NodeCodes.STOP_DELAYED + " node "
+                                    + parts.config().node().id() + " delays its stop by up to "
                                     + limit.toSeconds()
                                     + " s, because another voter is down and the rest have no quorum without it");
                 }

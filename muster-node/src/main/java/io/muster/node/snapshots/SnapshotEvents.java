@@ -1,5 +1,6 @@
 package io.muster.node.snapshots;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.call.LoopRequest;
@@ -44,7 +45,7 @@ public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> req
     public void failed(int group, SnapshotMark mark, String why) {
         LOG.log(
                 Level.WARNING,
-                () -> "MUSTER-0204 a snapshot of group " + group + " at " + mark.last()
+                () -> NodeCodes.NO_SNAPSHOT + " a snapshot of group " + group + " at " + mark.last()
                         + " was not fetched; it is tried again as long as it is offered: " + why);
     }
 
@@ -52,7 +53,7 @@ public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> req
     public void unreadable(int group, RuntimeException why) {
         LOG.log(
                 Level.WARNING,
-                () -> "MUSTER-0203 the snapshot of group " + group
+                () -> NodeCodes.LOG_DAMAGED + " the snapshot of group " + group
                         + " cannot be read; the next one takes its place: do not stop this node before that",
                 why);
     }

@@ -1,5 +1,6 @@
 package io.muster.node.snapshots;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
@@ -288,7 +289,7 @@ public final class SnapshotWorker implements Duty {
         progress.metrics.observer().snapshotFailed(group, why);
         LOG.log(
                 Level.WARNING,
-                () -> "MUSTER-0204 no snapshot of group " + group + " at index "
+                () -> NodeCodes.NO_SNAPSHOT + " no snapshot of group " + group + " at index "
                         + mark.last().index()
                         + ": the log keeps growing, and it is tried again after as many entries as before",
                 why);
@@ -431,7 +432,10 @@ public final class SnapshotWorker implements Duty {
             active.close();
         } catch (UncheckedIOException e) {
             rethrowUnlessDiskFull(e);
-            LOG.log(Level.WARNING, "MUSTER-0202 an unfinished snapshot takes space until the next start", e);
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.LOG_FAILED + " an unfinished snapshot takes space until the next start",
+                    e);
         }
         end(active);
         out.failed(active.group(), active.mark(), why);
@@ -472,7 +476,7 @@ public final class SnapshotWorker implements Duty {
                 fetch.close();
             }
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 a snapshot was not closed cleanly", e);
+            LOG.log(Level.WARNING, NodeCodes.LOG_FAILED + " a snapshot was not closed cleanly", e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.node.state;
 
+import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -65,7 +66,8 @@ public final class SnapshotTurn {
             System.getLogger(NodeLogger.NAME)
                     .log(
                             Level.WARNING,
-                            "MUSTER-0662 calls of group " + group + " wait while this node writes a snapshot, because "
+                            NodeCodes.SNAPSHOT_STOPS_CALLS + " calls of group " + group
+                                    + " wait while this node writes a snapshot, because "
                                     + (field.isEmpty() ? "its state" : field)
                                     + " holds many mutable values and no other replica took the calls over. Store"
                                     + " immutable values, such as records, or run more replicas");

@@ -1,6 +1,7 @@
 package io.muster.node.storage;
 
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeHealth;
 import io.muster.node.env.NodeLogger;
@@ -78,13 +79,13 @@ public final class DiskSpaceMonitor {
         }
         String left = String.format(
                 Locale.ROOT, "%.1f%% of the disk of %s is free, %d MiB", percent, config.dataDirectory(), free >> 20);
-        String warning = "MUSTER-0205 only " + left + ", and muster.disk.low-watermark is " + mark
+        String warning = NodeCodes.DISK_NEARLY_FULL + " only " + left + ", and muster.disk.low-watermark is " + mark
                 + "%: free some space there before the log needs it";
         health.lowDisk(low ? warning : null);
         if (!before) {
             LOG.log(Level.WARNING, warning);
         } else if (!low) {
-            LOG.log(Level.INFO, "MUSTER-0205 is over: " + left);
+            LOG.log(Level.INFO, NodeCodes.DISK_NEARLY_FULL + " is over: " + left);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.DataDirectory.Kept;
 import io.muster.DataDirectory.NewCluster;
 import io.muster.DeploymentRejectedException;
+import io.muster.codes.NodeCodes;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDevice;
 import io.muster.log.LogIdentity;
@@ -95,7 +96,7 @@ public final class ForcedRecovery {
         Successor successor = known == null ? null : known.successor();
         return known == null || successor == null
                 ? null
-                : "MUSTER-0606 this cluster was made of the data of '"
+                : NodeCodes.CLUSTER_RECOVERED + " this cluster was made of the data of '"
                         + known.owner().nodeId() + "' alone at "
                         + Instant.ofEpochMilli(successor.madeAtMillis()) + ", when cluster "
                         + id(successor.givenUp().getLast())
@@ -136,9 +137,11 @@ public final class ForcedRecovery {
             }
             long missing = ReplicaFloors.read(device).missing(log);
             if (missing > 0) {
-                throw new DeploymentRejectedException(List.of("MUSTER-0933 '" + owner.nodeId() + "' lacks " + missing
-                        + " shards that are placed on other nodes, so a cluster made of its data would lose them:"
-                        + " bring the other nodes back, or restore a backup"));
+                throw new DeploymentRejectedException(
+                        List.of(NodeCodes.RECOVERY_LACKS_SHARDS + " '" + owner.nodeId() + "' lacks " + missing
+                                + " shards that are placed on other nodes, so a cluster made of its data"
+                                + " would lose them:"
+                                + " bring the other nodes back, or restore a backup"));
             }
             NodeStorage held = new NodeStorage(() -> {}, device, log, id(cluster), metadata, snapshots, null, () -> {});
             SortedSet<Integer> groups = log.groups();
@@ -160,7 +163,7 @@ public final class ForcedRecovery {
         }
         NewCluster made =
                 new NewCluster(id(cluster).toString(), id(known.clusterId()).toString(), kept);
-        LOG.log(Level.WARNING, () -> "MUSTER-0606 node " + owner.nodeId() + ": " + made);
+        LOG.log(Level.WARNING, () -> NodeCodes.CLUSTER_RECOVERED + " node " + owner.nodeId() + ": " + made);
         return made;
     }
 

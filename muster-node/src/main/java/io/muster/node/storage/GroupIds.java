@@ -3,6 +3,8 @@ package io.muster.node.storage;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -38,8 +40,8 @@ public final class GroupIds {
             int id = idOf(name);
             String other = taken.put(id, name);
             if (other != null) {
-                throw new DeploymentRejectedException(List.of("MUSTER-1015 groups '" + name + "' and '" + other
-                        + "' have the same number; rename one of them"));
+                throw new DeploymentRejectedException(List.of(DeploymentErrors.GROUP_NAME + " groups '" + name
+                        + "' and '" + other + "' have the same number; rename one of them"));
             }
             ids.put(name, id);
         }
@@ -86,9 +88,9 @@ public final class GroupIds {
             }
         });
         if (placed.size() == ids.size()) {
-            throw new DeploymentRejectedException(List.of(
-                    "MUSTER-0932 muster.placement.enabled: this node has only shards, and placement needs a group"
-                            + " that is on every node: add one, with CommandHandler.NONE if it has no state"));
+            throw new DeploymentRejectedException(List.of(NodeCodes.PLACEMENT_MISMATCH
+                    + " muster.placement.enabled: this node has only shards, and placement needs a group"
+                    + " that is on every node: add one, with CommandHandler.NONE if it has no state"));
         }
         return placed;
     }

@@ -1,6 +1,7 @@
 package io.muster.node.storage;
 
 import io.muster.StorageException;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
 import io.muster.log.LogDamagedException;
@@ -66,7 +67,7 @@ public final class LogMaintenance implements Duty {
                 LOG.log(Level.WARNING, health.noSegment());
             }
         } catch (LogDamagedException e) {
-            String what = "MUSTER-0203 " + e.file() + " at offset " + e.offset() + ": " + e.what()
+            String what = NodeCodes.LOG_DAMAGED + " " + e.file() + " at offset " + e.offset() + ": " + e.what()
                     + ". This node does not depend on these bytes, so it continues. Check the disk,"
                     + " then restart this node while the others are healthy: it resynchronizes from them";
             LOG.log(Level.WARNING, what);

@@ -3,6 +3,7 @@ package io.muster.node.storage;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.apply.Envelope;
+import io.muster.codes.ConfigCodes;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
@@ -136,9 +137,10 @@ record LogOpener(
                 config.storage().fsync() == MusterConfig.Fsync.GROUP);
         int largest = config.limits().commandSize() + Envelope.OVERHEAD_MAX;
         if (largest > options.payloadBytesMax()) {
-            throw new DeploymentRejectedException(List.of("MUSTER-1509 muster.log.segment-size: a segment of "
-                    + options.segmentBytes() + " bytes takes records of " + options.payloadBytesMax()
-                    + ", and a command of muster.limits.command-size needs " + largest));
+            throw new DeploymentRejectedException(
+                    List.of(ConfigCodes.INCONSISTENT + " muster.log.segment-size: a segment of "
+                            + options.segmentBytes() + " bytes takes records of " + options.payloadBytesMax()
+                            + ", and a command of muster.limits.command-size needs " + largest));
         }
         long began = clock.millis();
         SegmentedLog log = SegmentedLog.open(device, identity, options, random, clock);

@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
 import io.muster.duty.Mailbox;
@@ -259,7 +260,10 @@ public final class LogWriter implements Duty {
         try {
             log.close();
         } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 the log was not closed cleanly; it is checked at the next start", e);
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.LOG_FAILED + " the log was not closed cleanly; it is checked at the next start",
+                    e);
         }
     }
 }

@@ -7,6 +7,8 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.Preset;
 import io.muster.StorageException;
+import io.muster.codes.ConfigCodes;
+import io.muster.codes.NodeCodes;
 import io.muster.config.StorageKeys;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
@@ -130,10 +132,11 @@ public record NodeStorage(
         NodeMetadata fresh = NodeMetadata.fresh(environment.random().nextLong() | 1, origin.initialVoters() == null);
         if (directory == null) {
             if (storage != Storage.STANDARD) {
-                throw new DeploymentRejectedException(List.of("MUSTER-1512 muster.data.dir: '" + ConfigKeys.MEMORY
-                        + "' forgets who this node is, but "
-                        + storage.getClass().getName()
-                        + " may remember its votes: name a directory, or use the built-in storage"));
+                throw new DeploymentRejectedException(
+                        List.of(ConfigCodes.CUSTOM_STORAGE + " muster.data.dir: '" + ConfigKeys.MEMORY
+                                + "' forgets who this node is, but "
+                                + storage.getClass().getName()
+                                + " may remember its votes: name a directory, or use the built-in storage"));
             }
             LogStore log = environment.log(new MemoryLog());
             LogDevice files = new MemoryDevice();
@@ -189,7 +192,8 @@ public record NodeStorage(
                 && voters.ids().size() == 1) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-1510 muster.peers: node " + config.node().id() + " bootstraps a cluster of one, so its"
+                    ConfigCodes.QUESTIONABLE + " muster.peers: node "
+                            + config.node().id() + " bootstraps a cluster of one, so its"
                             + " data is not replicated. If it belongs to a larger cluster, stop it, empty its data"
                             + " directory and set muster.peers");
         }
@@ -370,7 +374,9 @@ public record NodeStorage(
         String key = StorageKeys.SNAPSHOT_COMPRESSION.name();
         int level = config.get(StorageKeys.SNAPSHOT_COMPRESSION);
         if (level > 0 && !snapshots.compress(level)) {
-            LOG.log(Level.WARNING, "MUSTER-0757 the custom storage ignores " + key + ": remove the key");
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.SNAPSHOTS_UNCOMPRESSED + " the custom storage ignores " + key + ": remove the key");
         }
         return snapshots;
     }
@@ -384,7 +390,10 @@ public record NodeStorage(
             try {
                 snapshots.close();
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "MUSTER-0202 the snapshots were not closed cleanly; none is lost", e);
+                LOG.log(
+                        Level.WARNING,
+                        NodeCodes.LOG_FAILED + " the snapshots were not closed cleanly; none is lost",
+                        e);
             }
             next.run();
         };
@@ -486,7 +495,7 @@ public record NodeStorage(
     }
 
     static DeploymentRejectedException rejected(String text) {
-        return new DeploymentRejectedException(List.of("MUSTER-1508 " + text));
+        return new DeploymentRejectedException(List.of(ConfigCodes.DATA_DIRECTORY + " " + text));
     }
 
     /** Closes the log and the snapshot store, and unlocks the data directory. Used when the node fails to start. */

@@ -9,6 +9,7 @@ import io.muster.DataDirectory.Repair;
 import io.muster.DeploymentRejectedException;
 import io.muster.Outcome;
 import io.muster.StorageException;
+import io.muster.codes.ConfigCodes;
 import io.muster.log.DirectoryLock;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
@@ -153,7 +154,8 @@ public final class OfflineDataDirectory implements DataDirectory {
     private <T> T locked(Supplier<Optional<DirectoryLock>> taking, Supplier<T> action) {
         if (!Files.isDirectory(directory)) {
             // Creating the directory would report a mistyped path as healthy.
-            throw new DeploymentRejectedException(List.of("MUSTER-1508 there is no directory " + directory));
+            throw new DeploymentRejectedException(
+                    List.of(ConfigCodes.DATA_DIRECTORY + " there is no directory " + directory));
         }
         LogDevice device = readOnlyDevice();
         if (Stream.of(IdentityFile.NAME, NodeMetadataFile.NAME, LOG, SNAPSHOTS).noneMatch(device::exists)) {

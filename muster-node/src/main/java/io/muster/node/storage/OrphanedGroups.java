@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogFullException;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger;
@@ -61,7 +62,7 @@ public final class OrphanedGroups {
         if (!ids.isEmpty()) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0206 the log holds " + ids.size()
+                    NodeCodes.GROUP_WITHOUT_BEANS + " the log holds " + ids.size()
                             + " groups that no bean of this application is in. Nothing"
                             + " that was written after their last entries is ever deleted, until the disk is full:"
                             + " restore their beans, or name the groups in muster.groups.retired of all members");
@@ -87,7 +88,7 @@ public final class OrphanedGroups {
         } catch (LogFullException e) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0201 no space to delete group '" + name + "', the next start tries again",
+                    NodeCodes.DISK_FULL + " no space to delete group '" + name + "', the next start tries again",
                     e);
         }
     }

@@ -3,6 +3,7 @@ package io.muster.node.storage;
 import io.muster.DeploymentRejectedException;
 import io.muster.Outcome;
 import io.muster.StorageException;
+import io.muster.codes.NodeCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
@@ -157,7 +158,8 @@ public final class ReplicaFloors {
      */
     void check(LogStore log, Set<Integer> placed, NodeMetadata found, NodeMetadata next) {
         if (placed.isEmpty() && missing(log) > 0) {
-            throw new DeploymentRejectedException(List.of("MUSTER-0932 muster.placement.enabled: this node lacks "
+            throw new DeploymentRejectedException(List.of(NodeCodes.PLACEMENT_MISMATCH
+                    + " muster.placement.enabled: this node lacks "
                     + missing(log)
                     + " shards that are placed on other nodes: set the key to true." + " To switch placement off, first"
                     + " raise muster.placement.replicas until every node holds every shard"));

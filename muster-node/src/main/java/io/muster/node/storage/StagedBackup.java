@@ -3,6 +3,7 @@ package io.muster.node.storage;
 import io.muster.Backup;
 import io.muster.BackupException;
 import io.muster.MusterConfig;
+import io.muster.codes.NodeCodes;
 import io.muster.config.StorageKeys;
 import io.muster.log.FileDevice;
 import io.muster.log.IdentityFile;
@@ -148,7 +149,7 @@ public final class StagedBackup {
         try {
             FileRetries.delete(path);
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0750 the restore leaves " + path + " behind", e);
+            LOG.log(Level.WARNING, NodeCodes.BACKUP_FAILED + " the restore leaves " + path + " behind", e);
         }
     }
 
@@ -300,7 +301,8 @@ public final class StagedBackup {
         if (!unused.isEmpty()) {
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0206 the backup has the groups " + unused + ", which this application lacks. Their state"
+                    NodeCodes.GROUP_WITHOUT_BEANS + " the backup has the groups " + unused
+                            + ", which this application lacks. Their state"
                             + " stays on this node alone and is in no later backup: keep the backup file, or restore"
                             + " it with the release that wrote it");
         }

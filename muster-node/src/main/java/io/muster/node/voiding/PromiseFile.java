@@ -2,6 +2,7 @@ package io.muster.node.voiding;
 
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codes.NodeCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
@@ -49,7 +50,9 @@ final class PromiseFile {
             ByteBuffer bytes = ByteBuffer.allocate(Math.clamp(file.size(), Integer.BYTES, BYTES_MAX));
             file.read(0, bytes);
             if (bytes.getInt(0) != checksum(bytes.array(), Integer.BYTES)) {
-                LOG.log(Level.WARNING, "MUSTER-0203 the file " + NAME + " is damaged: voided writes are tried again");
+                LOG.log(
+                        Level.WARNING,
+                        NodeCodes.LOG_DAMAGED + " the file " + NAME + " is damaged: voided writes are tried again");
                 return;
             }
             Unpacker in = new Unpacker(bytes.array(), Integer.BYTES, bytes.capacity() - Integer.BYTES);

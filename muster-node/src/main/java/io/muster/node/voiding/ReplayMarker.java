@@ -1,5 +1,6 @@
 package io.muster.node.voiding;
 
+import io.muster.codes.NodeCodes;
 import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ApplyGate;
@@ -125,6 +126,6 @@ final class ReplayMarker implements ApplyGate.Marker {
     /** The marker only helps after a crash, so its failure must not stop the replay. */
     private void giveUp(RuntimeException cause) {
         broken = true;
-        LOG.log(Level.WARNING, "MUSTER-0202 cannot use the file " + name + ": " + cause.getMessage());
+        LOG.log(Level.WARNING, NodeCodes.LOG_FAILED + " cannot use the file " + name + ": " + cause.getMessage());
     }
 }

@@ -6,6 +6,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.VoidDecision;
 import io.muster.apply.VoidEntry;
 import io.muster.apply.WriteFailedException;
+import io.muster.codes.NodeCodes;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.loop.VoidProposer;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StopRecovery {
 
-    static final String CODE = "MUSTER-0403";
+    static final String CODE = NodeCodes.GROUP_STOPPED;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -116,7 +117,7 @@ final class StopRecovery {
         try {
             record.run();
         } catch (UncheckedIOException e) {
-            LOG.log(Level.WARNING, "MUSTER-0202 cannot record the " + what + " write: " + e.getMessage());
+            LOG.log(Level.WARNING, NodeCodes.LOG_FAILED + " cannot record the " + what + " write: " + e.getMessage());
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.node.voiding;
 
 import io.muster.CallInterruptedException;
 import io.muster.ServiceException;
+import io.muster.codes.NodeCodes;
 import io.muster.node.call.LockedSection;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.EntryId;
@@ -11,7 +12,6 @@ import java.util.List;
 /** The command with which an operator voids a write. Runs on the caller's thread. */
 final class VoidCommand {
 
-    private static final String CODE = "MUSTER-0650";
     private static final Duration POLL = Duration.ofMillis(10);
 
     private final GuardedGroup group;
@@ -101,6 +101,7 @@ final class VoidCommand {
     }
 
     static ServiceException failure(String group, long index, ServiceException.Reason reason, String why) {
-        return new ServiceException(CODE, reason, "cannot void index " + index + " of group '" + group + "': " + why);
+        return new ServiceException(
+                NodeCodes.WRITE_NOT_VOIDED, reason, "cannot void index " + index + " of group '" + group + "': " + why);
     }
 }

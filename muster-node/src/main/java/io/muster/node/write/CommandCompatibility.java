@@ -7,8 +7,8 @@ import io.muster.NotReadyException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
-import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RepeatedWrites;
+import io.muster.node.call.UnknownCommandException;
 import io.muster.node.call.WriteGate;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.peer.PeerRegistry;
@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class CommandCompatibility {
-    private static final String WHY = RefusalCode.UNKNOWN_COMMAND_PHRASE;
 
     private final NodePorts node;
     private final CommandHandler handler;
@@ -147,21 +146,17 @@ public final class CommandCompatibility {
 
     /** Returns the exception for a write whose entry all replicas have skipped because of a release. */
     static MusterException skipped(Applied result, @Nullable CommandId id) {
-        return new NotReadyException(
-                Phase.RUNNING,
-                result.kind() == Applied.Kind.PAUSED
-                        ? "the group is switching to another release"
-                        : "the group " + WHY + new String(result.result(), StandardCharsets.UTF_8)
-                                + ": call it when a release that knows it is active",
-                id);
+        if (result.kind() == Applied.Kind.PAUSED) {
+            return new NotReadyException(Phase.RUNNING, "the group is switching to another release", id);
+        }
+        String what = new String(result.result(), StandardCharsets.UTF_8);
+        return new UnknownCommandException("the group", what + ": call it when a release that knows it is active", id);
     }
 
     static MusterException lacks(String member, String what, @Nullable CommandId id) {
-        return new NotReadyException(
-                Phase.RUNNING,
-                "member '" + member + "' " + WHY + what
-                        + ": call it when all members run the same one, or remove a member that will not come"
-                        + " back",
+        return new UnknownCommandException(
+                "member '" + member + "'",
+                what + ": call it when all members run the same one, or remove a member that will not come back",
                 id);
     }
 

@@ -5,6 +5,7 @@ import io.muster.MusterException;
 import io.muster.apply.Envelope;
 import io.muster.codec.CommandSchema;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.MemberInfo;
@@ -79,7 +80,8 @@ public final class MemberSchemas {
             told.add(peer);
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0620 the description of this build's commands has " + encoded.size() + " bytes, so other"
+                    NodeCodes.WRITES_NOT_CHECKED + " the description of this build's commands has " + encoded.size()
+                            + " bytes, so other"
                             + " members cannot check writes against it: raise muster.limits.frame-size");
         } else if (node.send(peer, new Call.Reply(group, TOKEN, Call.Reply.APPLIED, 0, encoded))) {
             told.add(peer);

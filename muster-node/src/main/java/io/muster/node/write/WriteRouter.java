@@ -11,6 +11,7 @@ import io.muster.duty.ConfinedTo;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RefusalMapper;
+import io.muster.node.call.UnknownCommandException;
 import io.muster.node.call.WriteCall;
 import io.muster.node.membership.LeaderPlacement;
 import io.muster.node.peer.NodePorts;
@@ -243,7 +244,7 @@ public final class WriteRouter {
     }
 
     private void refused(WriteCall call, MusterException refusal, long now) {
-        refused(call, RefusalCode.of(refusal), refusal, now);
+        refused(call, RefusalCode.of(refusal), UnknownCommandException.forCaller(refusal), now);
     }
 
     private void refused(WriteCall call, RefusalCode code, MusterException refusal, long now) {

@@ -1,6 +1,7 @@
 package io.muster.service.entity;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 
 /** Thrown when a persisted call has become a dead letter. It has no result unless it is requeued. */
 public class DeadLetterException extends ServiceException {
@@ -16,7 +17,7 @@ public class DeadLetterException extends ServiceException {
      */
     public DeadLetterException(String messageId, String failure) {
         super(
-                "MUSTER-0855",
+                ServiceCodes.DEAD_LETTER,
                 Reason.MISUSE,
                 "message " + messageId + " is a dead letter after " + failure
                         + ": remove the cause, then requeue or drop it");

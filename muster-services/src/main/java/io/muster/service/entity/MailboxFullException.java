@@ -1,6 +1,7 @@
 package io.muster.service.entity;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,7 +16,7 @@ public class MailboxFullException extends ServiceException {
      */
     public MailboxFullException(String entity) {
         super(
-                "MUSTER-0854",
+                ServiceCodes.MAILBOX_FULL,
                 Reason.UNAVAILABLE,
                 "the mailbox of " + entity + " is full: try again later, raise its size, or make the method persisted");
     }

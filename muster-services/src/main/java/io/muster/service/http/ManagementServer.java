@@ -3,6 +3,7 @@ package io.muster.service.http;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.muster.DeploymentRejectedException;
+import io.muster.codes.ServiceCodes;
 import io.muster.config.JdkModules;
 import io.muster.service.Services;
 import io.muster.service.management.internal.ApiRequest;
@@ -58,8 +59,9 @@ public final class ManagementServer implements AutoCloseable {
             server = HttpServer.create(wanted, 0);
         } catch (IOException e) {
             api.stop();
-            throw new DeploymentRejectedException(List.of("MUSTER-0778 the management server cannot listen on " + wanted
-                    + " (" + e.getMessage() + "): choose a free port and an address of this host"));
+            throw new DeploymentRejectedException(
+                    List.of(ServiceCodes.SERVER_CANNOT_LISTEN + " the management server cannot listen on " + wanted
+                            + " (" + e.getMessage() + "): choose a free port and an address of this host"));
         }
         address = server.getAddress();
         // Platform threads, so that probes are answered while the application's virtual threads compute.

@@ -1,5 +1,6 @@
 package io.muster.service.internal;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.spi.ContextCarrier;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
@@ -77,9 +78,9 @@ public final class CallContexts {
                 }
             }
             if (characters > CHARACTERS_MAX) {
-                throw new IllegalArgumentException(
-                        "MUSTER-0873 with " + carrier.getClass().getName() + ", the context of the call has "
-                                + characters + " characters: let the carriers capture at most " + CHARACTERS_MAX);
+                throw new IllegalArgumentException(ServiceCodes.CONTEXT_UNUSABLE + " with "
+                        + carrier.getClass().getName() + ", the context of the call has " + characters
+                        + " characters: let the carriers capture at most " + CHARACTERS_MAX);
             }
         }
         String parent = tracer.traceParent();
@@ -109,7 +110,8 @@ public final class CallContexts {
         if (!warned.contains(kind) && inTransaction.getAsBoolean() && warned.add(kind)) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0926 a direct " + kind + " inside a transaction takes effect before the commit, and also"
+                    ServiceCodes.CALL_IN_TRANSACTION + " a direct " + kind
+                            + " inside a transaction takes effect before the commit, and also"
                             + " after a rollback: inject io.muster.service.outbox.Outbox and call its " + kind
                             + ". This node reports only the first such call",
                     new IllegalStateException("the call was made here"));
@@ -152,7 +154,7 @@ public final class CallContexts {
         } catch (Throwable e) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0873 a context carrier has not removed its values",
+                    ServiceCodes.CONTEXT_UNUSABLE + " a context carrier has not removed its values",
                     UserFailures.unlessCrash(e));
         }
     }

@@ -5,6 +5,7 @@ import io.muster.Consistency;
 import io.muster.Member;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,11 @@ final class GroupUpgrader<C> {
         this.group = group;
         this.state = state;
         this.upgrade = upgrade;
-        this.levels =
-                new MemberLevels(group.node(), state.kind(), state.newestLevel(), "MUSTER-0810 the " + state.kind());
+        this.levels = new MemberLevels(
+                group.node(),
+                state.kind(),
+                state.newestLevel(),
+                ServiceCodes.GROUP_LEVEL_HELD + " the " + state.kind());
         this.driver = new Driver(group.host(), group.group().name() + "-upgrade");
         this.askAgainAt = group.host().nanoTime();
     }
@@ -125,7 +129,7 @@ final class GroupUpgrader<C> {
         }
         if (member.isPresent()) {
             throw new ServiceException(
-                    "MUSTER-0814",
+                    ServiceCodes.GROUP_LEVEL_TOO_LOW,
                     ServiceException.Reason.UNAVAILABLE,
                     "this operation of the " + state.kind() + " needs command level " + needed + ", but member '"
                             + member.get() + "' is absent or runs an older release: start or upgrade it, or remove it");

@@ -29,7 +29,7 @@ public final class Recoveries {
     /** Records a recovery, and returns whether this entry is the first after it. */
     public boolean record(ApplyContext context) {
         long recovery = numberOf(context.term());
-        if (recovery <= number.value() || tables.level() < 2) {
+        if (recovery <= number.value() || tables.level() < Levels.RECOVERIES) {
             return false;
         }
         number.set(recovery);

@@ -1,6 +1,7 @@
 package io.muster.service.internal;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import org.jspecify.annotations.Nullable;
 
 /** Marks the threads that run workflow code. Such code is replayed, so the services refuse its calls. */
@@ -23,7 +24,7 @@ public final class WorkflowThread {
     public static void forbid(String what) {
         if (CONTEXT.get() != null) {
             throw new ServiceException(
-                    "MUSTER-0886",
+                    ServiceCodes.CALL_IN_WORKFLOW_CODE,
                     ServiceException.Reason.MISUSE,
                     "workflow code called " + what + ", and every replay would call it again: make the call in an"
                             + " activity, with ActivityContext.key() as its idempotency key");

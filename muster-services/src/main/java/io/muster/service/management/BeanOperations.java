@@ -1,6 +1,7 @@
 package io.muster.service.management;
 
 import io.muster.Outcome;
+import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import java.io.IOException;
@@ -182,6 +183,8 @@ public final class BeanOperations {
 
     private static ManagementException incomplete(String bean, String why) {
         return new ManagementException(
-                0, Outcome.DEFINITE, "MUSTER-0774 the export of " + bean + " is incomplete: " + why + "; repeat it");
+                0,
+                Outcome.DEFINITE,
+                ServiceCodes.NO_RESPONSE + " the export of " + bean + " is incomplete: " + why + "; repeat it");
     }
 }

@@ -2,6 +2,7 @@ package io.muster.service.management;
 
 import io.muster.ClusterStatus;
 import io.muster.Outcome;
+import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -105,7 +106,7 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
             throw new ManagementException(
                     0,
                     Outcome.UNKNOWN,
-                    "MUSTER-0774 cannot read the response of " + addresses + ": " + e.getMessage()
+                    ServiceCodes.NO_RESPONSE + " cannot read the response of " + addresses + ": " + e.getMessage()
                             + "; check that these are the HTTP ports of nodes");
         }
     }
@@ -151,13 +152,13 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
                     throw new ManagementException(
                             0,
                             Outcome.UNKNOWN,
-                            "MUSTER-0774 no response from " + failures.getLast()
+                            ServiceCodes.NO_RESPONSE + " no response from " + failures.getLast()
                                     + ": the change may have taken effect; check before you repeat it");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new ManagementException(
-                        0, Outcome.UNKNOWN, "MUSTER-0774 interrupted while waiting for " + address);
+                        0, Outcome.UNKNOWN, ServiceCodes.NO_RESPONSE + " interrupted while waiting for " + address);
             }
         }
         throw refused != null
@@ -165,12 +166,12 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
                 : new ManagementException(
                         0,
                         Outcome.DEFINITE,
-                        "MUSTER-0774 no node answered: " + String.join(", ", failures)
+                        ServiceCodes.NO_RESPONSE + " no node answered: " + String.join(", ", failures)
                                 + "; check the addresses and that the nodes run");
     }
 
     private void warnOfMinority(String node) {
-        warnings.accept("MUSTER-0954 node '" + Names.shown(node, 128)
+        warnings.accept(ServiceCodes.VIEW_MAY_BE_STALE + " node '" + Names.shown(node, 128)
                 + "' reaches no majority of the voters: this is the view of a minority, and may be out of date");
     }
 
@@ -255,8 +256,8 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
     }
 
     private static ManagementException refusal(URI address, int status, String body, String method) {
-        String message =
-                "MUSTER-0774 " + address + " answered with HTTP " + status + ": check the address and the token";
+        String message = ServiceCodes.NO_RESPONSE + " " + address + " answered with HTTP " + status
+                + ": check the address and the token";
         boolean unknown = status >= 500 && method.equals("POST");
         try {
             if (Json.parse(body) instanceof Map<?, ?> error && error.get("outcome") instanceof String outcome) {

@@ -4,6 +4,7 @@ import io.muster.Backup;
 import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.Outcome;
+import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
 import io.muster.platform.FileRetries;
 import io.muster.service.entity.SavedState;
@@ -176,8 +177,8 @@ public final class ManagementClient implements AutoCloseable {
         throw new ManagementException(
                 0,
                 Outcome.DEFINITE,
-                "MUSTER-0774 node '" + node + "' answers at none of " + endpoints.addresses() + ": give its address"
-                        + last);
+                ServiceCodes.NO_RESPONSE + " node '" + node + "' answers at none of " + endpoints.addresses()
+                        + ": give its address" + last);
     }
 
     /** {@return the configuration of the first node that answers, with secrets masked} */

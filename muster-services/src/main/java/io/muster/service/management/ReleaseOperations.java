@@ -3,6 +3,7 @@ package io.muster.service.management;
 import io.muster.Administration;
 import io.muster.ClusterStatus;
 import io.muster.Outcome;
+import io.muster.codes.NodeCodes;
 import io.muster.service.internal.operations.Operation;
 import java.net.URI;
 import java.time.Duration;
@@ -141,6 +142,6 @@ public final class ReleaseOperations {
     }
 
     private static ManagementException refused(String text) {
-        return new ManagementException(409, Outcome.DEFINITE, "MUSTER-0614 " + text);
+        return new ManagementException(409, Outcome.DEFINITE, NodeCodes.RELEASE_COMMAND_REFUSED + " " + text);
     }
 }

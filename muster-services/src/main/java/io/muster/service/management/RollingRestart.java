@@ -3,6 +3,7 @@ package io.muster.service.management;
 import io.muster.ClusterStatus;
 import io.muster.Member;
 import io.muster.Outcome;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.operations.Operation;
 import java.net.URI;
 import java.time.Duration;
@@ -136,6 +137,7 @@ final class RollingRestart {
     }
 
     private static ManagementException stopped(String text) {
-        return new ManagementException(409, Outcome.DEFINITE, "MUSTER-0775 the rolling restart stopped: " + text);
+        return new ManagementException(
+                409, Outcome.DEFINITE, ServiceCodes.RESTART_STOPPED + " the rolling restart stopped: " + text);
     }
 }

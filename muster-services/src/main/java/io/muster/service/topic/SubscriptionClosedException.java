@@ -1,6 +1,7 @@
 package io.muster.service.topic;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 
 /** Thrown when a message is requested from a subscription that has ended. */
 public final class SubscriptionClosedException extends ServiceException {
@@ -16,7 +17,7 @@ public final class SubscriptionClosedException extends ServiceException {
      */
     public SubscriptionClosedException(String topic, CloseReason closeReason) {
         super(
-                "MUSTER-0955",
+                ServiceCodes.SUBSCRIPTION_CLOSED,
                 Reason.CLOSED,
                 "the subscription of topic '" + topic + "' has ended (" + closeReason
                         + "): subscribe again for further messages");

@@ -1,6 +1,7 @@
 package io.muster.service.workflow;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown to a caller that asks for the result of an execution that ended without one. */
@@ -27,7 +28,7 @@ public final class WorkflowFailedException extends ServiceException {
      */
     public WorkflowFailedException(WorkflowInfo info, @Nullable Throwable cause) {
         super(
-                "MUSTER-0885",
+                ServiceCodes.WORKFLOW_FAILED,
                 Reason.CLOSED,
                 "workflow " + info.type() + "/" + info.key() + " ended as " + info.state() + ": " + info.failure());
         if (cause != null) {

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.model;
 import io.muster.ConfigKeys;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
+import io.muster.codes.ConfigCodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,7 +52,10 @@ public final class BeanKeys {
             for (String key : names) {
                 boolean known = beans.stream().anyMatch(bean -> key.startsWith(ConfigKeys.BEAN_PREFIX + bean + "."));
                 if (!known) {
-                    problems.error(1501, key, "names no replicated bean. Known beans: " + new TreeSet<>(beans));
+                    problems.error(
+                            ConfigCodes.UNKNOWN_KEY,
+                            key,
+                            "names no replicated bean. Known beans: " + new TreeSet<>(beans));
                 }
             }
         }
@@ -105,7 +109,7 @@ public final class BeanKeys {
         try {
             return Optional.of(parser.apply(text));
         } catch (IllegalArgumentException e) {
-            problems.error(1502, key, String.valueOf(e.getMessage()));
+            problems.error(ConfigCodes.BAD_VALUE, key, String.valueOf(e.getMessage()));
             return Optional.empty();
         }
     }
@@ -115,7 +119,7 @@ public final class BeanKeys {
         for (String key : source.names()) {
             if (key.startsWith(prefix) && !asked.contains(key)) {
                 List<String> known = new ArrayList<>(new TreeSet<>(asked));
-                problems.error(1501, key, "is not a key of this bean. Known keys: " + known);
+                problems.error(ConfigCodes.UNKNOWN_KEY, key, "is not a key of this bean. Known keys: " + known);
             }
         }
     }

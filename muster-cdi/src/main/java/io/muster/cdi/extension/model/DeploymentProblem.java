@@ -5,14 +5,14 @@ import java.util.Comparator;
 /**
  * An error or warning found at deployment.
  *
- * @param number the problem code without its prefix
+ * @param code the error code
  * @param warning whether the deployment continues
  * @param where the class, method, field or property
  * @param what the fault and its remedy
  */
-record DeploymentProblem(int number, boolean warning, String where, String what)
+record DeploymentProblem(String code, boolean warning, String where, String what)
         implements Comparable<DeploymentProblem> {
-    private static final Comparator<DeploymentProblem> ORDER = Comparator.comparingInt(DeploymentProblem::number)
+    private static final Comparator<DeploymentProblem> ORDER = Comparator.comparing(DeploymentProblem::code)
             .thenComparing(DeploymentProblem::where)
             .thenComparing(DeploymentProblem::what)
             .thenComparing(DeploymentProblem::warning);
@@ -24,6 +24,6 @@ record DeploymentProblem(int number, boolean warning, String where, String what)
 
     @Override
     public String toString() {
-        return "MUSTER-%04d %s: %s".formatted(number, where, what);
+        return code + " " + where + ": " + what;
     }
 }

@@ -11,32 +11,27 @@ import java.util.TreeSet;
  * thread.
  */
 public final class Problems {
-    private static final int PREFIX = "MUSTER-".length();
 
     private final TreeSet<DeploymentProblem> found = new TreeSet<>();
 
     /** Reports a problem that stops the deployment. */
-    public void error(int number, String where, String what) {
-        found.add(new DeploymentProblem(number, false, where, what));
+    public void error(String code, String where, String what) {
+        found.add(new DeploymentProblem(code, false, where, what));
     }
 
     /** Reports a problem that is only logged. */
-    public void warning(int number, String where, String what) {
-        found.add(new DeploymentProblem(number, true, where, what));
+    public void warning(String code, String where, String what) {
+        found.add(new DeploymentProblem(code, true, where, what));
     }
 
     /** Adds the errors and warnings of the configuration. */
     public void add(MusterConfig.Reading reading) {
         for (MusterConfig.Problem problem : reading.errors()) {
-            error(number(problem), problem.key(), problem.text());
+            error(problem.code(), problem.key(), problem.text());
         }
         for (MusterConfig.Problem problem : reading.warnings()) {
-            warning(number(problem), problem.key(), problem.text());
+            warning(problem.code(), problem.key(), problem.text());
         }
-    }
-
-    private static int number(MusterConfig.Problem problem) {
-        return Integer.parseInt(problem.code().substring(PREFIX));
     }
 
     /** Returns the number of problems that stop the deployment. */

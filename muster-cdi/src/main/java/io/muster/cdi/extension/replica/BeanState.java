@@ -10,6 +10,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.LiveState;
 import io.muster.codec.state.Parts;
 import io.muster.codec.type.Losses;
+import io.muster.codes.DeploymentErrors;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ final class BeanState {
             return state;
         } catch (RuntimeException e) {
             String why = e.getMessage() == null ? e.toString() : e.getMessage();
-            throw new DeploymentRejectedException(List.of("MUSTER-1118 "
+            throw new DeploymentRejectedException(List.of(DeploymentErrors.SNAPSHOT_UNREADABLE + " "
                     + bean.javaClass().getSimpleName() + ": its empty state cannot be saved and restored: " + why));
         }
     }

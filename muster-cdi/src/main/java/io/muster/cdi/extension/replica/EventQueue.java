@@ -2,6 +2,7 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.Host;
 import io.muster.cdi.EventsMissed;
+import io.muster.codes.NodeCodes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
@@ -117,7 +118,8 @@ public final class EventQueue {
             overflowing = true;
             LOG.log(
                     Level.WARNING,
-                    "MUSTER-0701 dropping events of group " + missed.group() + " because " + waiting.size()
+                    NodeCodes.EVENTS_DROPPED + " dropping events of group " + missed.group() + " because "
+                            + waiting.size()
                             + " are waiting: make the observers faster, or move their work to other threads");
         }
         waiting.clear();
@@ -148,7 +150,9 @@ public final class EventQueue {
             delivering = true;
         } catch (OutOfMemoryError e) {
             // The thread limit must not halt the applier. The next batch tries again.
-            LOG.log(Level.WARNING, "MUSTER-0207 cannot start thread muster-bean-events: " + e.getMessage());
+            LOG.log(
+                    Level.WARNING,
+                    NodeCodes.RESOURCE_EXHAUSTED + " cannot start thread muster-bean-events: " + e.getMessage());
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.replica;
 import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codes.DeploymentErrors;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.spi.Annotated;
 import jakarta.enterprise.inject.spi.AnnotatedParameter;
@@ -49,7 +50,7 @@ final class InjectionCheck {
             return;
         }
         problems.error(
-                1011,
+                DeploymentErrors.INDIRECT_INJECTION,
                 where,
                 "injects the replicated bean " + other.javaClass().getSimpleName()
                         + " by initializer, Instance or Provider. Inject it into a field or the constructor");
@@ -60,7 +61,7 @@ final class InjectionCheck {
         ReplicatedBean<?> other = all.get(type);
         if (other != null && !other.group().equals(bean.group())) {
             problems.error(
-                    1114,
+                    DeploymentErrors.OTHER_GROUP,
                     bean.javaClass().getSimpleName() + "." + point,
                     "injects " + type.getSimpleName() + " of group " + other.group() + " into a bean of group "
                             + bean.group()
@@ -74,7 +75,7 @@ final class InjectionCheck {
             ConfigPropertyValues.of(point);
         } catch (NoSuchElementException | IllegalArgumentException e) {
             problems.error(
-                    1130,
+                    DeploymentErrors.CONFIG_PROPERTY,
                     bean.javaClass().getSimpleName() + "." + name,
                     "is a @ConfigProperty that cannot be injected: " + e.getMessage()
                             + ". Set the property, or give it a defaultValue");
@@ -86,7 +87,7 @@ final class InjectionCheck {
         boolean refused = ConfigPropertyValues.isUnsatisfied(point, container);
         if (refused) {
             problems.error(
-                    1130,
+                    DeploymentErrors.CONFIG_PROPERTY,
                     bean.javaClass().getSimpleName() + "."
                             + point.getDeclaringCallable().getJavaMember().getName(),
                     "takes a @ConfigProperty, which the container does not supply to an initializer"

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.replica;
 import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codes.DeploymentErrors;
 import io.muster.release.CacheField;
 import io.muster.release.HookBuffers;
 import jakarta.enterprise.context.spi.CreationalContext;
@@ -105,7 +106,8 @@ public final class ReplicaInstances {
                 ? target.produce(context)
                 : construct(view, target, context, container);
         if (instance.getClass() != bean.javaClass()) {
-            throw new DefinitionException("MUSTER-1006 " + bean.javaClass().getSimpleName()
+            throw new DefinitionException(DeploymentErrors.SUBCLASSED_BY_CONTAINER + " "
+                    + bean.javaClass().getSimpleName()
                     + ": the container made a " + instance.getClass().getName()
                     + " instead of a plain instance. Remove what makes it wrap the class");
         }
@@ -162,7 +164,7 @@ public final class ReplicaInstances {
         view.constructorNeighbours().forEach(type -> check.check("<init>", type));
         if (needs(bean, bean, container, all, new HashSet<>())) {
             problems.error(
-                    1011,
+                    DeploymentErrors.INDIRECT_INJECTION,
                     bean.javaClass().getSimpleName(),
                     "is in a cycle of replicated beans that inject each other by constructor. Inject"
                             + " one of them into a field");

@@ -22,6 +22,7 @@ import io.muster.cdi.extension.replica.ReplicaScope;
 import io.muster.cdi.extension.replica.ResultCodec;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codes.DeploymentErrors;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import jakarta.interceptor.InvocationContext;
@@ -96,13 +97,14 @@ public final class CallRouter {
     /** A call through a facade from inside an apply or a read, for example by way of a bean that is not replicated. */
     private static void checkInside(ReplicaScope scope, ReplicatedBean<?> bean, BeanMethod method) {
         if (!scope.group().equals(bean.group())) {
-            throw new IllegalStateException("MUSTER-1114 " + method.where() + " of group " + bean.group()
-                    + " was called inside group " + scope.group()
-                    + ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
-                    + " beans in one group");
+            throw new IllegalStateException(
+                    DeploymentErrors.OTHER_GROUP + " " + method.where() + " of group " + bean.group()
+                            + " was called inside group " + scope.group()
+                            + ": such a call is neither atomic nor deterministic. Call it from outside, or put both"
+                            + " beans in one group");
         }
         if (!scope.applies() && method instanceof WriteMethod) {
-            throw new IllegalStateException("MUSTER-1105 " + method.where()
+            throw new IllegalStateException(DeploymentErrors.READ_WRITES + " " + method.where()
                     + " was called inside a read: it would change this replica only. Make the caller a @Write"
                     + " or @Replicated method");
         }

@@ -9,6 +9,7 @@ import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -43,7 +44,7 @@ final class BatchHookReader {
                 fault = " closed to reflection. Open its package to io.muster.cdi";
             }
         }
-        problems.error(1602, table.where(method), "is an @ApplyBatch" + fault);
+        problems.error(DeploymentErrors.APPLY_BATCH_SIGNATURE, table.where(method), "is an @ApplyBatch" + fault);
         return null;
     }
 
@@ -67,7 +68,7 @@ final class BatchHookReader {
         changes.addAll(flow.changes(method));
         for (String change : changes) {
             problems.error(
-                    1603,
+                    DeploymentErrors.APPLY_BATCH_WRITES,
                     table.where(method),
                     "is an @ApplyBatch and " + change
                             + ", but batches differ between replicas. Change only transient fields there");

@@ -10,6 +10,7 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.codes.DeploymentErrors;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -90,13 +91,17 @@ final class ClassCheck {
         List<Replicated> declared = Stereotypes.replicated(type);
         if (declared.size() > 1) {
             problems.error(
-                    1123, where, "has stereotypes with different @Replicated attributes. Put @Replicated on the class");
+                    DeploymentErrors.STEREOTYPES_DIFFER,
+                    where,
+                    "has stereotypes with different @Replicated attributes. Put @Replicated on the class");
             return false;
         }
         String group = declared.getFirst().group();
         if (!group.matches("[a-z][a-z0-9-]{0,62}")) {
             problems.error(
-                    1015, where, "group name '" + group + "' is invalid. Use a name that matches [a-z][a-z0-9-]{0,62}");
+                    DeploymentErrors.GROUP_NAME,
+                    where,
+                    "group name '" + group + "' is invalid. Use a name that matches [a-z][a-z0-9-]{0,62}");
         }
         return true;
     }
@@ -119,7 +124,7 @@ final class ClassCheck {
         }
         if (kind != null) {
             problems.error(
-                    1001,
+                    DeploymentErrors.NOT_A_PLAIN_CLASS,
                     where,
                     "is " + kind + ". Make it a class that is neither final nor abstract, static if nested");
         }
@@ -137,7 +142,7 @@ final class ClassCheck {
             }
         }
         problems.error(
-                1002,
+                DeploymentErrors.NO_BEAN_CONSTRUCTOR,
                 where,
                 "has no non-private constructor without parameters. Add one that creates an empty"
                         + " bean, or annotate the constructor with @Inject");
@@ -148,7 +153,7 @@ final class ClassCheck {
             Class<? extends Annotation> scope = annotation.annotationType();
             if (container.isScope(scope) && scope != ApplicationScoped.class) {
                 problems.error(
-                        1003,
+                        DeploymentErrors.WRONG_SCOPE,
                         where,
                         "has the scope @" + scope.getSimpleName()
                                 + ", but a replica lives as long as its node. "
@@ -165,7 +170,7 @@ final class ClassCheck {
                     List.of(AroundInvoke.class, AroundTimeout.class, AroundConstruct.class)) {
                 if (method.isAnnotationPresent(around)) {
                     problems.error(
-                            1006,
+                            DeploymentErrors.SUBCLASSED_BY_CONTAINER,
                             at(method),
                             "is @" + around.getSimpleName()
                                     + " in the bean itself, so it would run on every replica for each write."
@@ -181,7 +186,7 @@ final class ClassCheck {
                     && !Modifier.isStatic(field.getModifiers())
                     && !field.isSynthetic()) {
                 problems.error(
-                        1009,
+                        DeploymentErrors.PUBLIC_FIELD,
                         field.getDeclaringClass().getSimpleName() + "." + field.getName(),
                         "is a public field, so callers would access the field of a proxy. Make it private and"
                                 + " add a read method");
@@ -199,7 +204,7 @@ final class ClassCheck {
             String name = annotation.annotationType().getName();
             if (FOREIGN_ON_CLASS.contains(name)) {
                 problems.error(
-                        1010,
+                        DeploymentErrors.OTHER_COMPONENT,
                         where,
                         "is @" + annotation.annotationType().getSimpleName()
                                 + " too, but that framework needs a managed bean. Inject the replicated bean"
@@ -208,7 +213,10 @@ final class ClassCheck {
             foreign(annotation, where, true);
         }
         if (type.isAnnotationPresent(Specializes.class)) {
-            problems.error(1008, where, "is @Specializes, which does not apply to replicated beans. Remove it");
+            problems.error(
+                    DeploymentErrors.DECORATED,
+                    where,
+                    "is @Specializes, which does not apply to replicated beans. Remove it");
         }
     }
 
@@ -216,17 +224,23 @@ final class ClassCheck {
     private void serviceAnnotations() {
         String moveWrite = " with a @Replicated method. Move that method and its state to another bean";
         if (type.isAnnotationPresent(ClusterEntity.class)) {
-            problems.error(1646, where, "is an entity" + moveWrite);
+            problems.error(DeploymentErrors.ENTITY_SCOPE, where, "is an entity" + moveWrite);
         }
         if (type.isAnnotationPresent(Workflow.class)) {
-            problems.error(1670, where, "is a workflow" + moveWrite);
+            problems.error(DeploymentErrors.WORKFLOW_CLASS, where, "is a workflow" + moveWrite);
         }
         for (AnnotatedMethod<?> method : type.getMethods()) {
             if (method.isAnnotationPresent(Activity.class)) {
-                problems.error(1673, at(method), "is an activity in a replicated bean. Move it to another bean");
+                problems.error(
+                        DeploymentErrors.ACTIVITY_MISPLACED,
+                        at(method),
+                        "is an activity in a replicated bean. Move it to another bean");
             }
             if (method.isAnnotationPresent(Job.class)) {
-                problems.error(1676, at(method), "is a job in a replicated bean. Move it to another bean");
+                problems.error(
+                        DeploymentErrors.JOB_MISPLACED,
+                        at(method),
+                        "is a job in a replicated bean. Move it to another bean");
             }
         }
     }
@@ -235,14 +249,14 @@ final class ClassCheck {
         String name = annotation.annotationType().getName();
         if (name.equals(TRANSACTIONAL) && change) {
             problems.error(
-                    1012,
+                    DeploymentErrors.TRANSACTIONAL,
                     at,
                     "is @Transactional, but a write is applied on every replica, outside of transactions."
                             + " Remove it");
         }
         if (name.startsWith(METRICS) && !name.equals(METRICS + "Counted") && !name.equals(METRICS + "Timed")) {
             problems.error(
-                    1013,
+                    DeploymentErrors.METRICS_ANNOTATION,
                     at,
                     "is @" + annotation.annotationType().getSimpleName()
                             + " of MicroProfile Metrics, which has no effect on a replicated bean."
@@ -270,7 +284,7 @@ final class ClassCheck {
                 String name = annotation.annotationType().getSimpleName();
                 if (FOREIGN_ON_METHOD.contains(name)) {
                     problems.error(
-                            1010,
+                            DeploymentErrors.OTHER_COMPONENT,
                             at(method),
                             "is @" + name
                                     + ", but that framework needs a managed bean. Call the bean from another class");
@@ -281,7 +295,7 @@ final class ClassCheck {
 
     private void dead(Class<? extends Annotation> annotation, String at) {
         problems.error(
-                1007,
+                DeploymentErrors.OBSERVER_OR_PRODUCER,
                 at,
                 "uses @" + annotation.getSimpleName()
                         + ", which the container ignores on a replicated bean. Move it to another bean");
@@ -311,7 +325,7 @@ final class ClassCheck {
 
     private void byField(Class<?> of, String at) {
         problems.error(
-                1011,
+                DeploymentErrors.INDIRECT_INJECTION,
                 at,
                 "injects the replicated bean " + of.getSimpleName()
                         + " by initializer, Instance or Provider. Inject it into a field or the constructor");

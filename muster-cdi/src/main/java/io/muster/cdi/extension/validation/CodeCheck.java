@@ -7,6 +7,8 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.event.Event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -62,13 +64,13 @@ final class CodeCheck {
             CodeWalk.Reach reach = untilWrites(read);
             for (String what : changes(reach)) {
                 problems.error(
-                        1105,
+                        DeploymentErrors.READ_WRITES,
                         table.where(read),
                         "is a read and " + what + ", which would change one replica only. " + table.makeWrite(read));
             }
             if (!reach.complete()) {
                 problems.warning(
-                        1415,
+                        DeploymentWarnings.NOT_ANALYZED,
                         table.where(read),
                         "could not be analyzed completely; the remaining code is not checked for state changes");
             }
@@ -107,7 +109,7 @@ final class CodeCheck {
     void firedEvents() {
         for (Method write : writesCalling(Event.class, "fire.*")) {
             problems.warning(
-                    1601,
+                    DeploymentWarnings.EVENT_IN_WRITE,
                     table.where(write),
                     "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
                             + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
@@ -119,7 +121,7 @@ final class CodeCheck {
     void publishedEvents() {
         for (Method write : writesCalling(ApplyContext.class, "publish")) {
             problems.warning(
-                    1608,
+                    DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
                     table.where(write),
                     "publishes events, which only the observers on members get. On a client, observe EventsMissed"
                             + " and read the bean again");

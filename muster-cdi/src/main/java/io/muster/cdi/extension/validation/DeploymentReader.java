@@ -18,6 +18,9 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codec.Codecs;
 import io.muster.codec.state.ObjectState;
+import io.muster.codes.ConfigCodes;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.release.ReleaseKey;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;
@@ -173,7 +176,8 @@ public final class DeploymentReader {
             }
             return value.orElse(null);
         } catch (NoSuchElementException | IllegalArgumentException e) {
-            problems.error(1502, key, "has a value that the configuration cannot give: " + e.getMessage());
+            problems.error(
+                    ConfigCodes.BAD_VALUE, key, "has a value that the configuration cannot give: " + e.getMessage());
             return null;
         }
     }
@@ -186,7 +190,7 @@ public final class DeploymentReader {
         String raw = known == null ? null : known.getRawValue();
         if (known != null && raw != null && raw.contains("${") && known.getValue() == null) {
             problems.error(
-                    1502,
+                    ConfigCodes.BAD_VALUE,
                     key,
                     "is '" + raw + "', but a property that it refers to is not set. Set it, or write a default:"
                             + " ${name:default}");
@@ -216,7 +220,9 @@ public final class DeploymentReader {
                 annotation.read().length == 0 ? fallback : annotation.read()[0];
         if (annotation.read().length > 1) {
             problems.error(
-                    1117, javaClass.getSimpleName(), "specifies several consistency levels for its reads. Specify one");
+                    DeploymentErrors.SEVERAL_LEVELS,
+                    javaClass.getSimpleName(),
+                    "specifies several consistency levels for its reads. Specify one");
         }
         Map<ReplicatedBean.Signature, BeanMethod> methods =
                 new MethodReader(javaClass, table, codecs, keys, replicated, problems).read(level, check.exceptions());
@@ -246,7 +252,7 @@ public final class DeploymentReader {
                     && read.arguments() == null
                     && !read.id().isEmpty()) {
                 problems.warning(
-                        1605,
+                        DeploymentWarnings.ARGUMENT_NOT_SENDABLE,
                         read.where(),
                         "takes an argument that cannot be sent to another node. During a rollout it"
                                 + " runs on a copy of the state, and fails if that exceeds 4 MiB. Pass values"
@@ -256,7 +262,7 @@ public final class DeploymentReader {
         BatchHook hook = bean.batchHook();
         if (hook != null && bean.own() == null) {
             problems.warning(
-                    1606,
+                    DeploymentWarnings.APPLY_BATCH_WITHOUT_RESTORE,
                     hook.where(),
                     "is an @ApplyBatch that misses the writes which other nodes apply during a"
                             + " rollout. Add @Snapshot and @Restore methods, and rebuild your store in the"
@@ -271,13 +277,13 @@ public final class DeploymentReader {
                     && read.arguments() == null
                     && !read.id().isEmpty()) {
                 problems.error(
-                        1607,
+                        DeploymentErrors.ARGUMENT_ON_CLIENT,
                         read.where(),
                         "takes an argument that cannot be sent to another node, and a client sends every read to a"
                                 + " member. Pass values instead, or run this node as a member");
             } else if (method instanceof BeanMethod.WriteMethod write && !write.forward()) {
                 problems.warning(
-                        1608,
+                        DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
                         write.where(),
                         "has forward = false, and a client never leads, so every call here fails with"
                                 + " NotLeaderException. Call it on the leader");
@@ -286,7 +292,7 @@ public final class DeploymentReader {
         BatchHook hook = bean.batchHook();
         if (hook != null) {
             problems.warning(
-                    1608,
+                    DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
                     hook.where(),
                     "is an @ApplyBatch, which runs only on members. On a client, read the bean instead of a store"
                             + " that this method fills");
@@ -299,7 +305,7 @@ public final class DeploymentReader {
             ReplicatedBean<?> other = names.putIfAbsent(bean.group() + "/" + bean.name(), bean);
             if (other != null) {
                 problems.error(
-                        1004,
+                        DeploymentErrors.DUPLICATE_BEAN_NAME,
                         bean.javaClass().getSimpleName(),
                         "has the name " + bean.name() + " of "
                                 + other.javaClass().getName() + " in group " + bean.group()
@@ -319,7 +325,7 @@ public final class DeploymentReader {
                         && other != null
                         && !other.group().equals(bean.group())) {
                     problems.error(
-                            1114,
+                            DeploymentErrors.OTHER_GROUP,
                             bean.javaClass().getSimpleName() + "."
                                     + field.getJavaMember().getName(),
                             "injects " + other.javaClass().getSimpleName() + " of group " + other.group()
@@ -337,7 +343,7 @@ public final class DeploymentReader {
                 && replicated.stream()
                         .noneMatch(type -> javaClass.isAssignableFrom(type) || type.isAssignableFrom(javaClass))) {
             problems.warning(
-                    1127,
+                    DeploymentWarnings.WRITE_NOT_REPLICATED,
                     javaClass.getSimpleName(),
                     "has a @Write method but is not a replicated bean, so its state is local. Add @Replicated to the"
                             + " class or the method");
@@ -348,7 +354,7 @@ public final class DeploymentReader {
         for (AnnotatedType<?> type : types) {
             if (type.getJavaClass().isAssignableFrom(other.getJavaClass()) && type != other) {
                 problems.error(
-                        1005,
+                        DeploymentErrors.SUBCLASS_IS_BEAN,
                         other.getJavaClass().getSimpleName(),
                         "is a separate bean that extends the replicated class "
                                 + type.getJavaClass().getSimpleName()

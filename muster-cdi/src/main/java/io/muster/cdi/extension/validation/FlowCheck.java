@@ -4,6 +4,8 @@ import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -39,7 +41,7 @@ final class FlowCheck {
         for (Method read : table.reads().values()) {
             analyze(read, false).ifPresent(findings -> findings.changes()
                     .forEach((field, operation) -> problems.error(
-                            1120,
+                            DeploymentErrors.READ_CHANGES_STATE,
                             table.where(read),
                             "is a read and changes the contents of " + field + " by " + operation
                                     + ", which would change one replica only. " + table.makeWrite(read)
@@ -75,7 +77,7 @@ final class FlowCheck {
         if (options == null || !options.rollback()) {
             Optional.ofNullable(findings.lateException())
                     .ifPresent(text -> problems.warning(
-                            1133,
+                            DeploymentWarnings.THROW_AFTER_CHANGE,
                             table.where(write),
                             text
                                     + ". Unlike a transaction, a write keeps the changes before its"
@@ -98,9 +100,9 @@ final class FlowCheck {
             String text = effect(source, target);
             // Math.pow is exact for integer arguments, and a joined task may well be deterministic.
             if (onlyWarn || source.kind() == Kind.POWER || source.kind() == Kind.THREADS) {
-                problems.warning(1122, where, text);
+                problems.warning(DeploymentWarnings.NONDETERMINISM, where, text);
             } else {
-                problems.error(1121, where, text);
+                problems.error(DeploymentErrors.NONDETERMINISTIC_STATE, where, text);
             }
         }
         for (Nondeterminism source : findings.sources()) {
@@ -108,7 +110,7 @@ final class FlowCheck {
                     && !(ownStorage && source.kind() == Kind.IO)
                     && reported.add(source.what())) {
                 problems.warning(
-                        1122,
+                        DeploymentWarnings.NONDETERMINISM,
                         where,
                         uses(source) + ", which can differ between replicas. No effect on state or result was found. "
                                 + source.kind().remedy() + ACCEPT);
@@ -132,7 +134,7 @@ final class FlowCheck {
         } catch (IOException | RuntimeException | LinkageError e) {
             // Unusual bytecode or a missing optional class must not stop an application that may be correct.
             problems.warning(
-                    1415,
+                    DeploymentWarnings.NOT_ANALYZED,
                     table.where(method),
                     "is not checked for " + (write ? "determinism" : "changes inside state fields")
                             + " because the analysis failed: " + e + ". Review it yourself");

@@ -13,6 +13,8 @@ import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.release.ReleaseKey;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -158,7 +160,7 @@ public final class LocalValueCheck {
         table.writes().values().forEach(write -> checkArguments(write, table.where(write)));
         local.unread()
                 .forEach(type -> problems.warning(
-                        1415,
+                        DeploymentWarnings.NOT_ANALYZED,
                         CallChain.simpleName(type),
                         "has initialization code that is not checked for determinism. Review it yourself"));
         return caches;
@@ -184,7 +186,7 @@ public final class LocalValueCheck {
                     && type.getName().matches("(java|jakarta)\\.(?!ws\\.rs\\.).*")
                     && !method.failures().knows(type)) {
                 problems.warning(
-                        1132,
+                        DeploymentWarnings.UNCOMMON_EXCEPTION,
                         where,
                         "throws " + type.getSimpleName()
                                 + ", which reaches the caller as ApplicationFailedException. Declare it"
@@ -225,7 +227,7 @@ public final class LocalValueCheck {
         }
         given.forEach(argument -> flow.firstChange(argument)
                 .ifPresent(operation -> problems.warning(
-                        1131,
+                        DeploymentWarnings.ARGUMENT_CHANGED,
                         where,
                         "changes its argument by " + operation
                                 + ". The argument is a copy, so the caller does not see the change."
@@ -267,7 +269,7 @@ public final class LocalValueCheck {
                     && isWrite(method)
                     && direct(method).isPresent()) {
                 problems.warning(
-                        1415,
+                        DeploymentWarnings.NOT_ANALYZED,
                         bean.javaClass().getSimpleName() + "." + method.getName(),
                         "is not checked for the values of injected beans because the analysis failed: " + e
                                 + ". Review it yourself");
@@ -301,7 +303,7 @@ public final class LocalValueCheck {
             if (!isExcused(source) && reported.add(source.what())) {
                 String text = FlowCheck.effect(source, target);
                 if (!onlyWarn && findings.neverAccepted().contains(source)) {
-                    problems.error(1121, where, text);
+                    problems.error(DeploymentErrors.NONDETERMINISTIC_STATE, where, text);
                 } else {
                     report(where, text);
                 }
@@ -321,7 +323,7 @@ public final class LocalValueCheck {
                 .map(Nondeterminism::what)
                 .distinct()
                 .forEach(what -> problems.warning(
-                        1129,
+                        DeploymentWarnings.DATA_OUTSIDE_STATE,
                         where,
                         "returns data from " + what + ", which a write changes. No snapshot contains it, so a restart"
                                 + " loses it and replicas can differ. " + Kind.LOCAL_STATE.remedy()
@@ -355,9 +357,9 @@ public final class LocalValueCheck {
 
     private void report(String where, String text) {
         if (releases && !onlyWarn) {
-            problems.error(1128, where, text);
+            problems.error(DeploymentWarnings.LOCAL_DEPENDENCY, where, text);
         } else {
-            problems.warning(1128, where, text);
+            problems.warning(DeploymentWarnings.LOCAL_DEPENDENCY, where, text);
         }
     }
 }

@@ -18,6 +18,8 @@ import io.muster.codec.FailureCodec;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.CodecProblem;
 import io.muster.codec.type.TypeVariables;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.platform.DeferredTypes;
 import jakarta.enterprise.util.AnnotationLiteral;
 import java.lang.annotation.Annotation;
@@ -133,7 +135,7 @@ final class MethodReader {
         failureCodec
                 .problems()
                 .forEach(problem -> problems.warning(
-                        1204,
+                        DeploymentWarnings.EXCEPTION_NOT_WHOLE,
                         problem.path(),
                         problem.reason()
                                 + ". This affects only a caller on a standby, a bulk call and a repeated call. "
@@ -172,7 +174,8 @@ final class MethodReader {
     /** Routes the calls of a migration to a failure, because they would change one replica only. */
     private BeanMethod refusal(Method migration) {
         String where = table.where(migration);
-        Invoker refusing = Invoker.refusing("MUSTER-1604 " + where + " is a @Migrate, which only Muster calls");
+        Invoker refusing =
+                Invoker.refusing(DeploymentErrors.MIGRATION + " " + where + " is a @Migrate, which only Muster calls");
         return new ReadMethod(
                 where, "", refusing, null, Consistency.LOCAL, null, null, null, codecs.failures(List.of(), where));
     }
@@ -207,7 +210,10 @@ final class MethodReader {
         checkFallback(method, where);
         Consistency own = level;
         if (read != null && read.value().length > 1) {
-            problems.error(1117, where, "specifies " + read.value().length + " consistency levels. Specify one");
+            problems.error(
+                    DeploymentErrors.SEVERAL_LEVELS,
+                    where,
+                    "specifies " + read.value().length + " consistency levels. Specify one");
         } else if (read != null && read.value().length == 1) {
             own = read.value()[0];
         }
@@ -220,7 +226,7 @@ final class MethodReader {
         // A non-public method without a result is usually a helper that validates.
         if (isVoid(result) && (read != null || Modifier.isPublic(method.getModifiers()))) {
             problems.warning(
-                    1115,
+                    DeploymentWarnings.VOID_READ,
                     where,
                     "is a read that returns nothing. If it changes state, "
                             + (table.hasReplicatedMethod() ? "annotate it with @Replicated" : "make it a @Write"));
@@ -251,7 +257,7 @@ final class MethodReader {
             Method other = ids.putIfAbsent(one, method);
             if (other != null) {
                 problems.error(
-                        1107,
+                        DeploymentErrors.DUPLICATE_COMMAND_ID,
                         table.where(method),
                         "has the command id " + one + " of " + table.where(other) + ". Give one of them another id");
             }
@@ -262,7 +268,7 @@ final class MethodReader {
         for (Annotation annotation : method.getAnnotations()) {
             if (annotation.annotationType().getSimpleName().equals("Asynchronous")) {
                 problems.warning(
-                        1014,
+                        DeploymentWarnings.ASYNCHRONOUS_WRITE,
                         where,
                         "is a " + table.writeAnnotation(method)
                                 + " with @Asynchronous. Return CompletionStage instead");
@@ -278,7 +284,7 @@ final class MethodReader {
                 if (type.getSimpleName().equals("Fallback")
                         && !"".equals(type.getMethod("fallbackMethod").invoke(annotation))) {
                     problems.error(
-                            1018,
+                            DeploymentErrors.FALLBACK_METHOD,
                             where,
                             "names a fallback method, which would run on this replica only. Use a FallbackHandler, or"
                                     + " put @Fallback on the calling bean");
@@ -297,7 +303,7 @@ final class MethodReader {
         try {
             return text.isEmpty() ? null : BeanKeys.positive(text);
         } catch (IllegalArgumentException e) {
-            problems.error(1110, where, attribute + " " + e.getMessage());
+            problems.error(DeploymentErrors.DURATION, where, attribute + " " + e.getMessage());
             return null;
         }
     }
@@ -309,7 +315,7 @@ final class MethodReader {
         if (level == Consistency.BOUNDED) {
             if (bound == null && text.isEmpty()) {
                 problems.error(
-                        1110,
+                        DeploymentErrors.DURATION,
                         where,
                         "reads at level BOUNDED without a bound. Add maxStaleness = \"500ms\", or set the method's"
                                 + " max-staleness key");
@@ -318,7 +324,9 @@ final class MethodReader {
         }
         if (!text.isEmpty() && declared != Consistency.BOUNDED) {
             problems.error(
-                    1110, where, "sets maxStaleness but reads at level " + level + ". Remove it, or use BOUNDED");
+                    DeploymentErrors.DURATION,
+                    where,
+                    "sets maxStaleness but reads at level " + level + ". Remove it, or use BOUNDED");
         }
         return null;
     }
@@ -344,7 +352,7 @@ final class MethodReader {
                 || Iterator.class.isAssignableFrom(type);
         if (open && !stage) {
             problems.error(
-                    1108,
+                    DeploymentErrors.LAZY_RESULT,
                     where,
                     "returns " + type.getSimpleName()
                             + ", which cannot be copied or sent to another node."
@@ -353,7 +361,7 @@ final class MethodReader {
         }
         if (result instanceof Class<?> plain && isReplica(plain)) {
             problems.error(
-                    1109,
+                    DeploymentErrors.BEAN_RESULT,
                     where,
                     "returns the replicated bean " + plain.getSimpleName()
                             + ", whose plain instance must not escape. Return a value");
@@ -369,16 +377,16 @@ final class MethodReader {
 
     private boolean encodable(Type type, String path) {
         List<CodecProblem> found = codecs.problems(type, path);
-        found.forEach(problem -> problems.error(number(problem.kind()), problem.path(), sentence(problem)));
+        found.forEach(problem -> problems.error(code(problem.kind()), problem.path(), sentence(problem)));
         return found.isEmpty();
     }
 
-    private static int number(CodecProblem.Kind kind) {
+    private static String code(CodecProblem.Kind kind) {
         return switch (kind) {
-            case NOT_ENCODABLE -> 1201;
-            case DUPLICATE_SIMPLE_NAME -> 1203;
-            case OPEN_TYPE -> 1205;
-            case NO_CONSTRUCTOR -> 1206;
+            case NOT_ENCODABLE -> DeploymentErrors.SIGNATURE_NOT_ENCODABLE;
+            case DUPLICATE_SIMPLE_NAME -> DeploymentErrors.DUPLICATE_STORED_NAME;
+            case OPEN_TYPE -> DeploymentErrors.OPEN_TYPE;
+            case NO_CONSTRUCTOR -> DeploymentErrors.NO_VALUE_CONSTRUCTOR;
         };
     }
 
@@ -391,7 +399,7 @@ final class MethodReader {
             return Invoker.of(method);
         } catch (IllegalAccessException | InaccessibleObjectException e) {
             problems.error(
-                    1201,
+                    DeploymentErrors.SIGNATURE_NOT_ENCODABLE,
                     where,
                     "is closed to reflection. Open the package " + javaClass.getPackageName() + " to io.muster.cdi");
             return null;

@@ -11,6 +11,8 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean.Signature;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.spi.AnnotatedMethod;
@@ -142,7 +144,7 @@ public final class MethodTable {
                 if (isWrite(method)) {
                     String kind = Modifier.isPrivate(method.getModifiers()) ? "private" : "static";
                     problems.error(
-                            1101,
+                            DeploymentErrors.UNREACHABLE_WRITE,
                             where(method),
                             "is a " + kind + " " + writeAnnotation(method)
                                     + ", which cannot be intercepted. Make it a public instance method");
@@ -181,7 +183,7 @@ public final class MethodTable {
         Replicated annotation = annotation(method, Replicated.class);
         if (annotation != null && !Stereotypes.hasDefaults(annotation)) {
             problems.error(
-                    1125,
+                    DeploymentErrors.CLASS_ATTRIBUTE_ON_METHOD,
                     where(method),
                     "sets value, group or read of @Replicated, but they describe the whole bean. Move them to a"
                             + " @Replicated on the class. For the id of a command, add @Write(id = ..)");
@@ -211,7 +213,7 @@ public final class MethodTable {
         if (isWrite(overridden) && !isWrite(overriding)) {
             String missing = is(overridden, Replicated.class) ? "@Replicated" : "@Write";
             problems.error(
-                    1103,
+                    DeploymentErrors.UNMARKED_OVERRIDE,
                     where(overriding),
                     "overrides a " + writeAnnotation(overridden) + " of "
                             + overridden.getDeclaringClass().getSimpleName() + " without " + missing + ". Add "
@@ -227,7 +229,7 @@ public final class MethodTable {
                 checkOverride(own, method);
             } else if (method.isDefault() && !method.isBridge() && isWrite(method)) {
                 problems.error(
-                        1104,
+                        DeploymentErrors.DEFAULT_METHOD_WRITE,
                         where(method),
                         "is a " + writeAnnotation(method) + " in the interface " + type.getSimpleName()
                                 + " that the class does not override, so it is not intercepted. Override it with "
@@ -266,13 +268,13 @@ public final class MethodTable {
         boolean isPublic = Modifier.isPublic(method.getModifiers());
         if (write && read) {
             problems.error(
-                    1106,
+                    DeploymentErrors.READ_AND_WRITE,
                     where(method),
                     "is both " + (is(method, Replicated.class) ? "@Replicated" : "@Write") + " and @Read. Keep one");
         }
         if (Modifier.isFinal(method.getModifiers())) {
             problems.error(
-                    write ? 1101 : 1102,
+                    write ? DeploymentErrors.UNREACHABLE_WRITE : DeploymentErrors.FINAL_METHOD,
                     where(method),
                     "is final" + (write ? " and a " + writeAnnotation(method) : "")
                             + ", so callers would run it on a proxy. Remove final, or make it private");
@@ -280,7 +282,7 @@ public final class MethodTable {
         }
         if (write && !isPublic) {
             problems.warning(
-                    1116,
+                    DeploymentWarnings.NON_PUBLIC_WRITE,
                     where(method),
                     "is a " + writeAnnotation(method) + " that is not public. Make it public if other classes call it");
         }

@@ -9,6 +9,7 @@ import io.muster.cdi.Snapshot;
 import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.Migration;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -49,7 +50,7 @@ record MigrationReader(MethodTable table, boolean releases, Consumer<Method> che
                 }
             }
             if (fault != null) {
-                problems.error(1604, table.where(method), "is a @Migrate " + fault);
+                problems.error(DeploymentErrors.MIGRATION, table.where(method), "is a @Migrate " + fault);
             }
         }
         return List.copyOf(found.values());

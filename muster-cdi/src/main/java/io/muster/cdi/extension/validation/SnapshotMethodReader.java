@@ -7,6 +7,7 @@ import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean.Signature;
 import io.muster.cdi.extension.model.SnapshotMethods;
+import io.muster.codes.DeploymentErrors;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import java.lang.annotation.Annotation;
@@ -29,7 +30,7 @@ final class SnapshotMethodReader {
         List<Method> loads = annotated(type, table, Restore.class);
         if (saves.isEmpty() != loads.isEmpty()) {
             problems.error(
-                    1111,
+                    DeploymentErrors.SNAPSHOT_METHODS,
                     table.where(saves.isEmpty() ? loads.get(0) : saves.get(0)),
                     saves.isEmpty()
                             ? "is a @Restore, but no method is a @Snapshot. Add one that saves what this method reads"
@@ -89,7 +90,7 @@ final class SnapshotMethodReader {
                 wrong = " closed to reflection. Open its package to io.muster.cdi";
             }
         }
-        problems.error(1111, table.where(method), name + wrong);
+        problems.error(DeploymentErrors.SNAPSHOT_METHODS, table.where(method), name + wrong);
         return null;
     }
 }

@@ -13,6 +13,8 @@ import io.muster.codec.state.ObjectState;
 import io.muster.codec.state.StateField;
 import io.muster.codec.type.CodecProblem;
 import io.muster.codec.type.TypeVariables;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -142,14 +144,14 @@ final class StateReader {
             }
         }
         twice.forEach(id -> problems.error(
-                1208,
+                DeploymentErrors.DUPLICATE_FIELD_ID,
                 id,
                 "identifies two state fields in classes with the same simple name. Rename one of the fields"));
         Set<String> broken = new HashSet<>();
         for (CodecProblem problem : state.problems()) {
             broken.add(problem.path());
             if (!twice.contains(problem.path())) {
-                problems.error(number(problem.kind()), problem.path(), MethodReader.sentence(problem));
+                problems.error(code(problem.kind()), problem.path(), MethodReader.sentence(problem));
             }
         }
         Set<String> known = state.fields().stream().map(StateField::id).collect(Collectors.toSet());
@@ -171,12 +173,12 @@ final class StateReader {
         return field.getDeclaringClass().getSimpleName() + "." + field.getName();
     }
 
-    private static int number(CodecProblem.Kind kind) {
+    private static String code(CodecProblem.Kind kind) {
         return switch (kind) {
-            case NOT_ENCODABLE -> 1202;
-            case DUPLICATE_SIMPLE_NAME -> 1203;
-            case OPEN_TYPE -> 1205;
-            case NO_CONSTRUCTOR -> 1206;
+            case NOT_ENCODABLE -> DeploymentErrors.FIELD_NOT_ENCODABLE;
+            case DUPLICATE_SIMPLE_NAME -> DeploymentErrors.DUPLICATE_STORED_NAME;
+            case OPEN_TYPE -> DeploymentErrors.OPEN_TYPE;
+            case NO_CONSTRUCTOR -> DeploymentErrors.NO_VALUE_CONSTRUCTOR;
         };
     }
 
@@ -195,7 +197,7 @@ final class StateReader {
                     .findFirst();
             if (input.isPresent() || !local.unread().isEmpty()) {
                 problems.error(
-                        1207,
+                        DeploymentErrors.NONDETERMINISTIC_CONSTANT,
                         id,
                         "is final and immutable, so it is not state, but each instance computes its own value"
                                 + input.map(what -> " from " + what).orElse("")
@@ -203,7 +205,8 @@ final class StateReader {
                                 + " final and set it in a write");
             }
         } catch (IOException e) {
-            problems.warning(1415, id, "cannot be checked for a constant value: " + e.getMessage());
+            problems.warning(
+                    DeploymentWarnings.NOT_ANALYZED, id, "cannot be checked for a constant value: " + e.getMessage());
         }
     }
 }

@@ -12,6 +12,7 @@ import io.muster.cdi.extension.validation.CallChain;
 import io.muster.cdi.extension.validation.InjectedBeans;
 import io.muster.cdi.extension.validation.Nondeterminism;
 import io.muster.cdi.extension.validation.ReceiverWalk;
+import io.muster.codes.DeploymentErrors;
 import io.muster.service.workflow.WorkflowCode;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.lang.reflect.Executable;
@@ -58,7 +59,8 @@ final class WorkflowCodeCheck {
                 new ReceiverWalk(injected::of, this::inspect, this::follow).from(workflow, run);
             }
         }
-        findings.forEach(text -> problems.error(1675, workflow.getSimpleName() + ".run", text));
+        findings.forEach(text ->
+                problems.error(DeploymentErrors.NONDETERMINISTIC_WORKFLOW, workflow.getSimpleName() + ".run", text));
     }
 
     private static boolean reviewed(Executable code) {

@@ -5,6 +5,8 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.codes.ConfigCodes;
+import io.muster.codes.NodeCodes;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
@@ -42,14 +44,17 @@ public record BackupSchedule(Schedule times, Path directory, int keep, BackupTar
         try {
             return Schedule.cron(cron);
         } catch (IllegalArgumentException e) {
-            throw new DeploymentRejectedException(List.of("MUSTER-1502 muster.backup.cron: " + e.getMessage()));
+            throw new DeploymentRejectedException(
+                    List.of(ConfigCodes.BAD_VALUE + " muster.backup.cron: " + e.getMessage()));
         }
     }
 
     /** Warns that a target was added although there is no schedule. */
     public static void warnOfUnusedTarget() {
         System.getLogger("io.muster")
-                .log(Logger.Level.WARNING, "MUSTER-0755 a BackupTarget gets no backups: set muster.backup.cron");
+                .log(
+                        Logger.Level.WARNING,
+                        NodeCodes.BACKUP_TARGET_FAILED + " a BackupTarget gets no backups: set muster.backup.cron");
     }
 
     /** Adds a receiver of the backups that this node writes. */

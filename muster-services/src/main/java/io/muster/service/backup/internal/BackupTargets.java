@@ -4,6 +4,7 @@ import io.muster.Backup;
 import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
+import io.muster.codes.NodeCodes;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
@@ -70,7 +71,7 @@ final class BackupTargets {
         }
         if (!failures.isEmpty()) {
             throw new ServiceException(
-                    "MUSTER-0755",
+                    NodeCodes.BACKUP_TARGET_FAILED,
                     ServiceException.Reason.UNAVAILABLE,
                     "the backup target " + String.join("; ", failures) + ". Copy " + file
                             + " yourself, or trigger the schedule muster-backup again");
@@ -83,7 +84,8 @@ final class BackupTargets {
             slot.target.store(file, backup);
             return "";
         } catch (Throwable e) {
-            UserFailures.log(Level.WARNING, "MUSTER-0755 a backup target has not stored " + file, e);
+            UserFailures.log(
+                    Level.WARNING, NodeCodes.BACKUP_TARGET_FAILED + " a backup target has not stored " + file, e);
             return "failed with " + e.getClass().getName();
         } finally {
             slot.busy.set(false);

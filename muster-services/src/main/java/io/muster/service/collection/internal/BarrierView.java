@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -97,7 +98,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
             }
             if (reply instanceof DataReply.OtherParties other) {
                 throw new ServiceException(
-                        "MUSTER-0836",
+                        ServiceCodes.OTHER_PARTIES,
                         ServiceException.Reason.CONFLICT,
                         "the barrier '" + name() + "' waits for " + other.parties() + " parties, not "
                                 + arrive.parties() + ": use the same number everywhere, or another name");
@@ -153,7 +154,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
 
         private ServiceException unknown(@Nullable String cause) {
             return new ServiceException(
-                    "MUSTER-0837",
+                    ServiceCodes.BARRIER_NOT_LEFT,
                     ServiceException.Reason.UNKNOWN,
                     "the barrier '" + name() + "' may count this call although it has ended (" + cause
                             + "): check whether the other parties have passed before waiting again");

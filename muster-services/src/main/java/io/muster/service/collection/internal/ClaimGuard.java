@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.query.ServiceQuery;
@@ -57,7 +58,7 @@ record ClaimGuard(
         for (Restrictions.Claim claim : claims) {
             if (!has(claim)) {
                 throw new ServiceException(
-                        "MUSTER-0838",
+                        ServiceCodes.RESTRICTED,
                         ServiceException.Reason.MISUSE,
                         "'" + name + "' requires the claim " + claim.name() + "=" + claim.value() + ", and node '"
                                 + group.node().id()
@@ -78,7 +79,7 @@ record ClaimGuard(
         require(name, List.of(claim));
         if (write(new DataCommand.Restrict(name, claim), group.options()) instanceof DataReply.Unchanged) {
             throw new ServiceException(
-                    "MUSTER-0839",
+                    ServiceCodes.TOO_MANY_RESTRICTIONS,
                     ServiceException.Reason.CONFLICT,
                     "'" + name + "' cannot be restricted further: at most " + Restrictions.NAMES_MAX
                             + " names can require " + Restrictions.CLAIMS_MAX + " claims each; call unrestrict first");
@@ -103,7 +104,7 @@ record ClaimGuard(
             options = withNextKey(options);
         }
         throw new ServiceException(
-                "MUSTER-0832",
+                ServiceCodes.UPDATE_CONTENDED,
                 ServiceException.Reason.UNAVAILABLE,
                 "the restrictions of '" + name + "' changed during each attempt, and nothing was written: retry");
     }

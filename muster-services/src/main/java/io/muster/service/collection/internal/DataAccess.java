@@ -3,8 +3,10 @@ package io.muster.service.collection.internal;
 import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
@@ -203,7 +205,7 @@ record DataAccess(
             return update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0);
         }
         // Two values that each fit a command may not fit it together.
-        return expected.size() > HASH_ABOVE && group.level() >= 2
+        return expected.size() > HASH_ABOVE && group.level() >= Levels.EXPIRY_BY_LOG
                 ? update(key, DataCommand.Condition.SAME_HASH, expected.hash(), value, DataCommand.KEEP_TTL)
                 : update(key, DataCommand.Condition.EQUAL, expected, value, DataCommand.KEEP_TTL);
     }
@@ -254,7 +256,7 @@ record DataAccess(
         return () -> {
             if (Waits.left(group.host(), deadline).isNegative()) {
                 throw new ServiceException(
-                        "MUSTER-0832",
+                        ServiceCodes.UPDATE_CONTENDED,
                         ServiceException.Reason.UNAVAILABLE,
                         "other writes to '" + name + "' came first until muster.write.timeout, and nothing was changed:"
                                 + " retry, or use a counter or a lock for this value");
@@ -264,7 +266,7 @@ record DataAccess(
 
     private ServiceException wrongType(String stored) {
         return new ServiceException(
-                "MUSTER-0830",
+                ServiceCodes.OTHER_COLLECTION,
                 ServiceException.Reason.CONFLICT,
                 "'" + name + "' is a " + stored + ", not a " + type + ": use its type or another name, or add @Formerly"
                         + " to a class that was renamed");

@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ sealed interface DataCommand {
     record Tick() implements DataCommand {}
 
     /** Raises the group to level 2. */
-    @Added(level = 2)
+    @Added(level = Levels.EXPIRY_BY_LOG)
     record Upgrade() implements DataCommand {}
 
     /** A command for one collection, which is refused unless it comes with the claims that the name requires. */
@@ -23,11 +24,11 @@ sealed interface DataCommand {
     }
 
     /** A command with the claims that the calling node has found in its own ticket. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record WithClaims(Named command, List<Restrictions.Claim> claims) implements DataCommand {}
 
     /** Adds a required claim to a name, or removes all for null. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Restrict(String name, Restrictions.@Nullable Claim claim) implements Named {}
 
     /** Removes a collection of any type. */
@@ -97,7 +98,7 @@ sealed interface DataCommand {
     record RemoveRange(String name, String type, long lowest, long highest) implements Typed {}
 
     /** Applies a write, and then evicts the least recently written entries beyond a size. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Bounded(MapWrite write, int maxSize) implements Typed {
         @Override
         public String name() {
@@ -111,28 +112,28 @@ sealed interface DataCommand {
     }
 
     /** Puts several items of a priority queue. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record OfferAll(String name, String type, List<DataReply.Item> items) implements Typed {}
 
     /** Replaces the value of a present item, provided that it has the hash if one is given. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record SetValue(
             String name, String type, Bytes key, @Nullable Bytes expectedHash, Bytes value) implements Typed {}
 
     /** Removes the entries whose keys start with some bytes. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record RemovePrefix(String name, String type, Bytes prefix) implements Typed {}
 
     /** Appends elements to a queue with acknowledgements. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Enqueue(String name, String type, List<Bytes> values) implements Typed {}
 
     /** Delivers the oldest available element for a time. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Take(String name, String type, long millis) implements Typed {}
 
     /** Ends or extends the delivery with this token. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Settle(String name, String type, Bytes key, long token, Settlement how, long millis) implements Typed {}
 
     enum Settlement {
@@ -142,18 +143,18 @@ sealed interface DataCommand {
     }
 
     /** Sets the count of a latch that has none. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record SetCount(String name, String type, int count) implements Typed {}
 
     /** Decrements a latch; once for each party, unless the party is empty. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record CountDown(String name, String type, Bytes party) implements Typed {}
 
     /** Adds a call to a barrier or keeps it there. The reply is the token of its round, or 0 while it waits. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Arrive(String name, String type, Bytes call, Bytes party, int parties) implements Typed {}
 
     /** Draws a block of ids; the reply is the first. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record DrawIds(String name, String type, int count) implements Typed {}
 }

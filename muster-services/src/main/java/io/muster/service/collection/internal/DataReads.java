@@ -6,6 +6,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.read.StaleReadException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
@@ -91,7 +92,7 @@ final class DataReads {
         }
         String other = table.otherType(name, read.type());
         // A collection of another type is in the way until all its entries have expired.
-        Set<Bytes> expired = read.expiry() == Expiry.BY_LOG && group.level() >= 2
+        Set<Bytes> expired = read.expiry() == Expiry.BY_LOG && group.level() >= Levels.EXPIRY_BY_LOG
                 ? Set.of()
                 : table.expired(name, other == null ? read.query().only() : null, LogClock.now(group.host()));
         if (read.expiry() == Expiry.REFUSE && !expired.isEmpty()) {

@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import org.jspecify.annotations.Nullable;
 
 /** The replies of the group {@code muster-data}. */
@@ -25,14 +26,14 @@ sealed interface DataReply {
     record WrongType(String type) implements DataReply {}
 
     /** An element of a queue was taken. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Delivered(Bytes key, Bytes value, long token, int attempt) implements DataReply {}
 
     /** The barrier waits for this other number of parties. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record OtherParties(int parties) implements DataReply {}
 
     /** The command lacks a claim that the name requires. */
-    @Added(level = 3)
+    @Added(level = Levels.QUEUES_AND_LATCHES)
     record Restricted() implements DataReply {}
 }

@@ -5,6 +5,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
@@ -44,7 +45,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level() {
-        return 3;
+        return Levels.QUEUES_AND_LATCHES;
     }
 
     @Override
@@ -53,12 +54,14 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
         if (added != null) {
             return added.level();
         }
-        return command instanceof DataCommand.Update it && it.when() == DataCommand.Condition.SAME_HASH ? 2 : 1;
+        return command instanceof DataCommand.Update it && it.when() == DataCommand.Condition.SAME_HASH
+                ? Levels.EXPIRY_BY_LOG
+                : 1;
     }
 
     @Override
     public DataReply apply(DataCommand command, ApplyContext context) {
-        if (tables.level() >= 2) {
+        if (tables.level() >= Levels.EXPIRY_BY_LOG) {
             table.advanceTo(context);
             queues.returnOverdue(context);
         }

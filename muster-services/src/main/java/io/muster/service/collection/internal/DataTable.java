@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -61,7 +62,7 @@ final class DataTable {
             long version,
             long priority,
             long arrival,
-            @Added(level = 3) int deliveries) {
+            @Added(level = Levels.QUEUES_AND_LATCHES) int deliveries) {
         Row(Bytes value, long version, long priority, long arrival) {
             this(value, version, priority, arrival, 0);
         }

@@ -6,6 +6,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.TypeOutline;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.type.Losses;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.TypeNames;
 import io.muster.service.internal.UserValues;
@@ -166,7 +167,7 @@ final class Element<T> {
             return Objects.requireNonNull(codec.decode(bytes.array()));
         } catch (MalformedValueException e) {
             throw new ServiceException(
-                    "MUSTER-0831",
+                    ServiceCodes.VALUE_MISMATCH,
                     ServiceException.Reason.MISUSE,
                     "a stored " + name + " does not fit its class: " + e.getMessage());
         }

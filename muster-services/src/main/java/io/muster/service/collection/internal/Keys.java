@@ -3,6 +3,7 @@ package io.muster.service.collection.internal;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
@@ -65,7 +66,7 @@ record Keys<K>(
         List<DataQuery.Entry> stored = access.read(ends()).entries();
         if (!reproduces(stored)) {
             throw new ServiceException(
-                    "MUSTER-0833",
+                    ServiceCodes.OTHER_KEY_COMPONENTS,
                     ServiceException.Reason.CONFLICT,
                     "the keys of '" + access.name() + "' were stored by another form of the class " + element.name()
                             + ", so this one would not find them: restore its components and their order, or iterate"

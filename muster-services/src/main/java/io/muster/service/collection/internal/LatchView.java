@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.collection.ClusterLatch;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
@@ -44,7 +45,7 @@ record LatchView(DataAccess access) implements ClusterLatch, View<ClusterLatch> 
             return Math.toIntExact(left.value());
         }
         throw new ServiceException(
-                "MUSTER-0835",
+                ServiceCodes.LATCH_WITHOUT_COUNT,
                 ServiceException.Reason.NOT_FOUND,
                 "the latch '" + name() + "' has no count: call trySetCount before countDown");
     }

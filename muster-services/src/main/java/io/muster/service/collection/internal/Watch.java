@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.Subscriber;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.collection.Change;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -135,7 +136,8 @@ final class Watch<K, V> implements Subscriber {
             access.stored().beforeRead();
             report.run();
         } catch (Throwable e) {
-            UserFailures.log(Level.WARNING, "MUSTER-0834 a watcher of '" + access.name() + "' failed", e);
+            UserFailures.log(
+                    Level.WARNING, ServiceCodes.WATCHER_FAILED + " a watcher of '" + access.name() + "' failed", e);
         }
     }
 

@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Driver;
@@ -88,6 +89,8 @@ final class BulkTell {
 
     private static ServiceException unknown(String text) {
         return new ServiceException(
-                "MUSTER-0859", ServiceException.Reason.UNKNOWN, text + ": repeat the call only with the same key");
+                ServiceCodes.NO_REPLY,
+                ServiceException.Reason.UNKNOWN,
+                text + ": repeat the call only with the same key");
     }
 }

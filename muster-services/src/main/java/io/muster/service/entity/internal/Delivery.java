@@ -4,6 +4,7 @@ import io.muster.CommandRejectedException;
 import io.muster.MusterConfig;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.view.JsonValues;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -11,6 +12,7 @@ import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
@@ -118,7 +120,9 @@ final class Delivery implements Activation.Job {
         if (outcome instanceof InboxCommand.Failed failed) {
             result = failed.backoff() < 0 ? "dead" : "failed";
             if (failed.backoff() < 0) {
-                Driver.LOG.log(Level.ERROR, "MUSTER-0855 " + this + " is a dead letter after " + failed.failure());
+                Driver.LOG.log(
+                        Level.ERROR,
+                        ServiceCodes.DEAD_LETTER + " " + this + " is a dead letter after " + failed.failure());
             }
         }
         worker.count(entity, result);
@@ -204,8 +208,8 @@ final class Delivery implements Activation.Job {
                 SqlOperation.digest(message.call().arguments(), leader.read(inboxes -> inboxes.state(to))),
                 0,
                 leader.recovery(),
-                leader.level() < 2 ? SqlOperation.Mode.UNRECORDED : SqlOperation.Mode.CHECKED,
-                leader.level() < 4 ? null : new StepOwner(StepOwner.ENTITY, to.type(), to.id(), ""));
+                leader.level() < Levels.JOBS_AND_RETRIES ? SqlOperation.Mode.UNRECORDED : SqlOperation.Mode.CHECKED,
+                leader.level() < Levels.EVICTION ? null : new StepOwner(StepOwner.ENTITY, to.type(), to.id(), ""));
     }
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {
@@ -241,7 +245,7 @@ final class Delivery implements Activation.Job {
         List<String> secrets = JsonValues.secrets(
                 method.arguments(), message.call().arguments().array());
         Level level = delivery == 1 ? Level.WARNING : Level.DEBUG;
-        String line = "MUSTER-0860 delivery " + delivery + " of " + this + " failed";
+        String line = ServiceCodes.ENTITY_THREW + " delivery " + delivery + " of " + this + " failed";
         if (secrets.isEmpty()) {
             Driver.LOG.log(level, line, thrown);
         } else {

@@ -1,6 +1,7 @@
 package io.muster.service.entity.internal;
 
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -160,7 +161,9 @@ final class DirectCalls {
         }
         if (!method.declares(failure)) {
             Driver.LOG.log(
-                    Level.WARNING, "MUSTER-0860 " + method.name() + " of " + entity.address() + " failed", failure);
+                    Level.WARNING,
+                    ServiceCodes.ENTITY_THREW + " " + method.name() + " of " + entity.address() + " failed",
+                    failure);
         }
         return new DirectResponse.Threw(method.encodeFailure(failure));
     }

@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.Outcome;
 import io.muster.RequestException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.MailboxFullException;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -56,14 +57,14 @@ final class DirectClient {
             }
             if (Waits.left(host, deadline).compareTo(RETRY_AFTER) <= 0) {
                 throw new ServiceException(
-                        "MUSTER-0858",
+                        ServiceCodes.CALL_NOT_DELIVERED,
                         ServiceException.Reason.UNAVAILABLE,
                         call.to() + " was not called within " + timeout + ", because " + refused.reason()
                                 + ": try again");
             }
             if (!pause()) {
                 throw new ServiceException(
-                        "MUSTER-0858",
+                        ServiceCodes.CALL_NOT_DELIVERED,
                         ServiceException.Reason.UNAVAILABLE,
                         call.to() + " was not called, because the caller was interrupted");
             }
@@ -100,7 +101,7 @@ final class DirectClient {
 
     private static ServiceException broken(Target target, String event) {
         return new ServiceException(
-                "MUSTER-0859",
+                ServiceCodes.NO_REPLY,
                 ServiceException.Reason.UNKNOWN,
                 event + " during " + target.method().name() + ", which may have run: call it again if that is safe");
     }
@@ -114,7 +115,7 @@ final class DirectClient {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ServiceException(
-                    "MUSTER-0859",
+                    ServiceCodes.NO_REPLY,
                     ServiceException.Reason.UNKNOWN,
                     "the caller of an entity was interrupted; the method may have run");
         } catch (RequestException e) {

@@ -5,6 +5,7 @@ import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.view.Excerpt;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.internal.inbox.Address;
@@ -74,7 +75,7 @@ public final class EntityInspection {
             }
         }
         throw new ServiceException(
-                "MUSTER-0856",
+                ServiceCodes.ENTITY_CODE_ABSENT,
                 ServiceException.Reason.MISUSE,
                 "node '" + shards.node().id() + "' has not run an entity of type '" + type
                         + "' with this state since its start, and does not know its class:"

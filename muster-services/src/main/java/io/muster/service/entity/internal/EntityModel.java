@@ -6,6 +6,7 @@ import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.type.TypeVariables;
+import io.muster.codes.DeploymentErrors;
 import io.muster.platform.DeferredTypes;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
@@ -42,7 +43,7 @@ public final class EntityModel {
     /** Receives the mistakes in a type. */
     public interface Problems {
         /** Reports a mistake with its problem code, its place and its remedy. */
-        void error(int code, String where, String what);
+        void error(String code, String where, String what);
     }
 
     /** Checks a type. The model is usable only if no problem was reported. */
@@ -53,7 +54,7 @@ public final class EntityModel {
             for (Class<?> api : components.get(component).interfaces()) {
                 if (!api.isInterface() || api.isSealed() || !isApi(api)) {
                     problems.error(
-                            1641,
+                            DeploymentErrors.NO_RPC_INTERFACE,
                             api.getSimpleName(),
                             "cannot be called as an entity. Use an interface that has @Rpc methods and is not sealed");
                     continue;
@@ -88,7 +89,7 @@ public final class EntityModel {
         if (rpc == null) {
             if (Modifier.isAbstract(method.getModifiers())) {
                 problems.error(
-                        1642,
+                        DeploymentErrors.RPC_MISPLACED,
                         where,
                         "is in the interface of an entity but cannot be called. Add @Rpc, or move it to the class");
             }
@@ -98,14 +99,14 @@ public final class EntityModel {
         RpcMethod other = byName.get(name);
         if (other != null && (!other.method().equals(method) || other.component() != component)) {
             problems.error(
-                    1643,
+                    DeploymentErrors.DUPLICATE_RPC_NAME,
                     where,
                     "has the name '" + name + "' of another method of '" + type.name()
                             + "'. Set @Rpc(name), or implement its interface once");
         }
         String misuse = misuse(method, rpc);
         if (misuse != null) {
-            problems.error(1644, where, misuse);
+            problems.error(DeploymentErrors.RPC_SIGNATURE, where, misuse);
             return;
         }
         try {
@@ -133,7 +134,7 @@ public final class EntityModel {
             byName.put(name, checked);
             byMethod.put(method, checked);
         } catch (NotEncodableException e) {
-            problems.error(1645, where, String.valueOf(e.getMessage()));
+            problems.error(DeploymentErrors.RPC_NOT_ENCODABLE, where, String.valueOf(e.getMessage()));
         }
     }
 

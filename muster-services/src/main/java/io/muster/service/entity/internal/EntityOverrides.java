@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.EntityType;
 import io.muster.service.sharding.internal.ShardLayout;
 import java.time.Duration;
@@ -68,7 +69,7 @@ public final class EntityOverrides {
         String group = groupKey.map(values::get).orElse(type.shardGroup());
         if (groupKey.isPresent() && !layout.groups().contains(group)) {
             throw new ServiceException(
-                    "MUSTER-0851",
+                    ServiceCodes.NO_SUCH_SHARD_GROUP,
                     ServiceException.Reason.MISUSE,
                     groupKey.get() + " names no shard group: use one of " + layout.groups());
         }

@@ -4,6 +4,8 @@ import io.muster.DeploymentRejectedException;
 import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.EntityTypeRegistered;
 import io.muster.service.internal.CallContexts;
@@ -76,10 +78,11 @@ final class EntityRegistry {
 
     private void add(EntityType<?> type) {
         List<String> problems = new ArrayList<>();
-        EntityModel model = new EntityModel(
-                type, codecs, (code, where, what) -> problems.add("MUSTER-" + code + " " + where + ": " + what));
+        EntityModel model =
+                new EntityModel(type, codecs, (code, where, what) -> problems.add(code + " " + where + ": " + what));
         if (models.containsKey(type.name())) {
-            problems.add("MUSTER-1640 " + type.name() + ": is already registered on this node. Use another name");
+            problems.add(DeploymentErrors.ENTITY_OPTIONS + " " + type.name()
+                    + ": is already registered on this node. Use another name");
         }
         if (!problems.isEmpty()) {
             throw new DeploymentRejectedException(problems);
@@ -124,7 +127,7 @@ final class EntityRegistry {
 
     static ServiceException unknown(String node, String what) {
         return new ServiceException(
-                "MUSTER-0856",
+                ServiceCodes.ENTITY_CODE_ABSENT,
                 ServiceException.Reason.MISUSE,
                 "node '" + node + "' does not know " + what + ": deploy it on all nodes");
     }

@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.Consistency;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.EntityRef;
@@ -114,7 +115,7 @@ final class EntityService implements ClusterEntities {
         List<EntityModel> offering = registry.offering(api);
         if (offering.size() != 1) {
             throw new ServiceException(
-                    "MUSTER-0856",
+                    ServiceCodes.ENTITY_CODE_ABSENT,
                     ServiceException.Reason.MISUSE,
                     offering.size() + " entity types implement " + api.getName()
                             + ": register exactly one, or name the type");
@@ -178,7 +179,7 @@ final class EntityService implements ClusterEntities {
             Inboxes.Receipt receipt = shards.call(shard, new InboxCommand.DeleteState(address), shards.options());
             if (receipt.equals(Inboxes.BUSY)) {
                 throw new ServiceException(
-                        "MUSTER-0872",
+                        ServiceCodes.ENTITY_BUSY,
                         ServiceException.Reason.CONFLICT,
                         address + " has a stored call that could save its state again: wait for that call, or drop it");
             }

@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
@@ -179,7 +180,8 @@ final class EntityWorker implements PartWorker {
         if (unknown.size() < UNKNOWN_NAMES_MAX && unknown.add(what)) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0856 messages in " + leader.shard().name() + " wait for a leader that knows " + what);
+                    ServiceCodes.ENTITY_CODE_ABSENT + " messages in "
+                            + leader.shard().name() + " wait for a leader that knows " + what);
         }
     }
 

@@ -3,6 +3,7 @@ package io.muster.service.entity.internal;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.NestedRequest.Standing;
 import io.muster.service.entity.internal.inbox.Address;
@@ -22,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The wait of an entity for a call to another one. While it lasts, the waiting thread searches for a cycle. */
 final class NestedWait {
-    private static final String WITHDRAWN = "MUSTER-0863";
-    private static final String BEGUN = "MUSTER-0864";
     private static final ExponentialBackoff SEARCH = ExponentialBackoff.doubling(Duration.ofMillis(100), Driver.IDLE);
     private static final int CAUSES_MAX = 20;
 
@@ -51,7 +50,8 @@ final class NestedWait {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
                 .map(UserFailures::describe)
-                .anyMatch(text -> text.contains(WITHDRAWN) || text.contains(BEGUN));
+                .anyMatch(text -> text.contains(ServiceCodes.CYCLE_CALL_WITHDRAWN)
+                        || text.contains(ServiceCodes.CYCLE_CALL_BEGUN));
     }
 
     /**
@@ -114,11 +114,13 @@ final class NestedWait {
         return new CycleException(
                 cycle.withdrawable()
                         ? new ServiceException(
-                                WITHDRAWN,
+                                ServiceCodes.CYCLE_CALL_WITHDRAWN,
                                 ServiceException.Reason.UNAVAILABLE,
                                 text + " was withdrawn and has not run" + remedy)
                         : new ServiceException(
-                                BEGUN, ServiceException.Reason.UNKNOWN, text + " may have begun and goes on" + remedy));
+                                ServiceCodes.CYCLE_CALL_BEGUN,
+                                ServiceException.Reason.UNKNOWN,
+                                text + " may have begun and goes on" + remedy));
     }
 
     private Standing probe(NestedRequest.Call call) {

@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.EntityRef;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -162,7 +163,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
     }
 
     private static ServiceException misuse(String text) {
-        return new ServiceException("MUSTER-0857", ServiceException.Reason.MISUSE, text);
+        return new ServiceException(ServiceCodes.CALL_NOT_ALLOWED, ServiceException.Reason.MISUSE, text);
     }
 
     /** Returns the reply to a call, or the id of a tell. */

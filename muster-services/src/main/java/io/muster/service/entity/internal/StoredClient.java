@@ -7,12 +7,14 @@ import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.DeadLetterException;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
@@ -101,7 +103,9 @@ final class StoredClient {
             return List.of(enqueue);
         }
         InboxCommand.Enqueue withWindow = enqueue.with(call.with(keep, null));
-        return shards.level(shard) >= 2 ? List.of(enqueue, withWindow) : List.of(withWindow, enqueue);
+        return shards.level(shard) >= Levels.JOBS_AND_RETRIES
+                ? List.of(enqueue, withWindow)
+                : List.of(withWindow, enqueue);
     }
 
     /** Begins to store a tell. It has only one form, because no reply is kept. */
@@ -141,7 +145,7 @@ final class StoredClient {
         if (turn != null && turn.message() != null && (reserve || turn.shard().equals(shard))) {
             return true;
         }
-        if (shards.level(shard) < 2) {
+        if (shards.level(shard) < Levels.JOBS_AND_RETRIES) {
             return false;
         }
         InboxQueries.Candidate candidate = new InboxQueries.Candidate(
@@ -191,7 +195,7 @@ final class StoredClient {
         }
         if (!(found instanceof Replies.Reply reply)) {
             throw new ServiceException(
-                    "MUSTER-0859",
+                    ServiceCodes.NO_REPLY,
                     ServiceException.Reason.UNKNOWN,
                     "message " + receipt.id() + " (" + method.name() + ") " + found
                             + ": repeat the call only with the same key");
@@ -201,7 +205,7 @@ final class StoredClient {
             case THREW -> throw method.decodeFailure(reply.body());
             case DROPPED ->
                 throw new ServiceException(
-                        "MUSTER-0861",
+                        ServiceCodes.CALL_CANCELLED,
                         ServiceException.Reason.CLOSED,
                         "message " + receipt.id() + " was cancelled or dropped: send a new call, with a new key");
         };

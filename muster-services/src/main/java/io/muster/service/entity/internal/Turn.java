@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.inbox.Address;
@@ -11,6 +12,7 @@ import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.entity.internal.inbox.Replies;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.builds.Unreadable;
@@ -106,7 +108,7 @@ final class Turn {
         String resolved = entity.model().shardGroup(address().id());
         if (!resolved.equals(shard().group())) {
             throw new ServiceException(
-                    "MUSTER-0851",
+                    ServiceCodes.NO_SUCH_SHARD_GROUP,
                     ServiceException.Reason.MISUSE,
                     address() + " was called in the shard group '" + shard().group() + "', but node '"
                             + worker.leader().node().id() + "' resolves it to '" + Names.shown(resolved, 40)
@@ -285,7 +287,7 @@ final class Turn {
     /** Returns the noted calls, or null if there is none or the shard cannot drop their replies yet. */
     @Nullable
     List<String> nested() {
-        return nested.isEmpty() || worker.leader().level() < 2 ? null : List.copyOf(nested);
+        return nested.isEmpty() || worker.leader().level() < Levels.JOBS_AND_RETRIES ? null : List.copyOf(nested);
     }
 
     /** Adds a tell to the result of this persisted method, and returns its id. */

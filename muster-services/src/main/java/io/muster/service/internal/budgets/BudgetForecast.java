@@ -1,6 +1,7 @@
 package io.muster.service.internal.budgets;
 
 import io.muster.MusterNode;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
@@ -114,7 +115,7 @@ public final class BudgetForecast {
         return new Exhaustion(
                 budget.name(),
                 left,
-                "MUSTER-0994 the budget for " + budget.name() + " " + when + ": " + budget.remedy());
+                ServiceCodes.BUDGET_WARNING + " the budget for " + budget.name() + " " + when + ": " + budget.remedy());
     }
 
     /** Returns the budgets that are expected to be exhausted within six hours, the earliest first. It never waits. */

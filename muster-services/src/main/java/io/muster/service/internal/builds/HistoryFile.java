@@ -3,6 +3,7 @@ package io.muster.service.internal.builds;
 import io.muster.MusterConfig;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codes.ServiceCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.FileDevice;
 import io.muster.service.internal.Driver;
@@ -84,7 +85,7 @@ final class HistoryFile {
             warned = true;
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0972 cannot " + verb + " " + file + ": " + cause
+                    ServiceCodes.DEFINITIONS_FILE_FAILED + " cannot " + verb + " " + file + ": " + cause
                             + ". This node takes the order of the builds from the other nodes. Check the disk");
         }
     }

@@ -1,6 +1,7 @@
 package io.muster.service.internal.builds;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 
 /** Thrown instead of losing a part that a newer build has written, or misreading a value of another type. */
 public final class Unreadable extends ServiceException {
@@ -21,7 +22,7 @@ public final class Unreadable extends ServiceException {
     }
 
     private Unreadable(Definition need, String part, String lacking, String message) {
-        super("MUSTER-0971", Reason.UNAVAILABLE, message);
+        super(ServiceCodes.VALUE_OF_NEWER_BUILD, Reason.UNAVAILABLE, message);
         this.lacking = lacking;
         this.need = need;
         this.part = part;

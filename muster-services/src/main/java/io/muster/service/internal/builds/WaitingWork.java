@@ -3,6 +3,7 @@ package io.muster.service.internal.builds;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.codec.TypeCodec;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
@@ -211,7 +212,8 @@ public final class WaitingWork {
     }
 
     private static String describe(Work work, int more) {
-        return "MUSTER-0970 " + work.name() + (more == 0 ? " waits" : " and " + more + " more wait") + " for "
-                + work.lacking() + ". Deploy that code, or cancel the work";
+        return ServiceCodes.WAITS_FOR_OTHER_CODE + " " + work.name()
+                + (more == 0 ? " waits" : " and " + more + " more wait") + " for " + work.lacking()
+                + ". Deploy that code, or cancel the work";
     }
 }

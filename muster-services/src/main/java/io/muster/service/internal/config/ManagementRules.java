@@ -1,5 +1,6 @@
 package io.muster.service.internal.config;
 
+import io.muster.codes.ConfigCodes;
 import io.muster.config.ConfigValues;
 import io.muster.spi.ConfigKey;
 import java.util.Collections;
@@ -19,7 +20,7 @@ final class ManagementRules {
             if (tokens(values, key).stream()
                     .anyMatch(token -> token.length() < TOKEN_CHARS_MIN || !token.matches("[!-~]+"))) {
                 values.error(
-                        1502,
+                        ConfigCodes.BAD_VALUE,
                         key,
                         "a token needs at least " + TOKEN_CHARS_MIN
                                 + " ASCII characters: create one with 'openssl rand -hex 32'");
@@ -29,7 +30,7 @@ final class ManagementRules {
                 tokens(values, ServiceKeys.MANAGEMENT_ADMIN_TOKEN),
                 tokens(values, ServiceKeys.MANAGEMENT_MONITOR_TOKEN))) {
             values.error(
-                    1509,
+                    ConfigCodes.INCONSISTENT,
                     ServiceKeys.MANAGEMENT_MONITOR_TOKEN,
                     "is also an admin token, which allows changes: create another");
         }

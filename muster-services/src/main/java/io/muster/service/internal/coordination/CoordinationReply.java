@@ -1,6 +1,7 @@
 package io.muster.service.internal.coordination;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 
 /** The replies of the group {@code muster-locks}. */
 public sealed interface CoordinationReply {
@@ -29,10 +30,10 @@ public sealed interface CoordinationReply {
     record Conflict(int permits) implements CoordinationReply {}
 
     /** The permits are free after a delay, and are reserved if the caller waits that long. */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record Permits(boolean reserved, long delayMillis) implements CoordinationReply {}
 
     /** The rate limiter is in use with another period. */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record OtherPeriod(long periodMillis) implements CoordinationReply {}
 }

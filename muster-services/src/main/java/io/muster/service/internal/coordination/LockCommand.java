@@ -1,6 +1,7 @@
 package io.muster.service.internal.coordination;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 
 /** The commands that change leases and locks. */
 public sealed interface LockCommand extends CoordinationCommand {
@@ -17,7 +18,7 @@ public sealed interface LockCommand extends CoordinationCommand {
     record Acquire(long lease, long request, String name, int permits, boolean queue) implements LockCommand {}
 
     /** Like {@link Acquire} with one permit, which the request shares with others of its kind. */
-    @Added(level = 3)
+    @Added(level = Levels.READ_LOCKS)
     record AcquireShared(long lease, long request, String name, boolean queue) implements LockCommand {}
 
     /** Releases a permit or withdraws its request. */

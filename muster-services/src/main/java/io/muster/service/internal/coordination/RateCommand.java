@@ -1,14 +1,15 @@
 package io.muster.service.internal.coordination;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 
 /** The commands of rate limiters. */
 public sealed interface RateCommand extends CoordinationCommand {
     /** Reserves permits at the earliest time that the caller's rate allows, unless that is too far away. */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record Reserve(String name, int limit, long periodMillis, int permits, long waitMillis) implements RateCommand {}
 
     /** Like {@link Reserve}, but also accepted while the limiter is in use with other periods. */
-    @Added(level = 4)
+    @Added(level = Levels.RATE_PERIODS)
     record AddPeriod(Reserve reserve) implements RateCommand {}
 }

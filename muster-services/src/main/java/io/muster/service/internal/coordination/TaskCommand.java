@@ -1,6 +1,7 @@
 package io.muster.service.internal.coordination;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 
 /** The commands that change singletons and schedules. Times are milliseconds of log time. */
 public sealed interface TaskCommand extends CoordinationCommand {
@@ -29,7 +30,7 @@ public sealed interface TaskCommand extends CoordinationCommand {
      * Like {@link Declare}, and also stores from which time the next occurrence is computed. Changed times count from
      * {@code since}, up to which the holder has recorded the occurrences of the former times.
      */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record Redeclare(String name, long token, String times, boolean fromEnd, long since) implements Fenced {}
 
     /** Records that a run begins. */
@@ -48,14 +49,14 @@ public sealed interface TaskCommand extends CoordinationCommand {
     record Trigger(String name) implements TaskCommand {}
 
     /** Removes the state of a singleton or schedule that has no holder. */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record Forget(String name) implements TaskCommand {}
 
     /** Removes the state of a schedule, and ends the registrations that precede this command. */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record Unregister(String name) implements TaskCommand {}
 
     /** Raises the group to level 2. */
-    @Added(level = 2)
+    @Added(level = Levels.RATES_AND_TASKS)
     record Upgrade() implements TaskCommand {}
 }

@@ -5,6 +5,7 @@ import io.muster.ClusterStatus;
 import io.muster.GroupException;
 import io.muster.Member;
 import io.muster.MusterNode;
+import io.muster.codes.NodeCodes;
 import io.muster.status.ProbeRules;
 import io.muster.status.Redaction;
 import java.util.ArrayList;
@@ -22,25 +23,25 @@ import java.util.stream.Stream;
 final class NodeProblems {
     private static final Pattern BEFORE_CODE = Pattern.compile("[.;] (?=MUSTER-\\d{4} )");
     private static final Map<String, ProblemKind> KINDS = Map.of(
-            "MUSTER-0608",
+            NodeCodes.DIVERGED,
             ProblemKind.FORK,
-            "MUSTER-0621",
+            NodeCodes.REPLAYED_BY_CHANGED_CODE,
             ProblemKind.FORK,
-            "MUSTER-0611",
+            NodeCodes.TRIAL_FAILED,
             ProblemKind.SWITCH_WAITING,
-            "MUSTER-0612",
+            NodeCodes.SWITCH_WAITS,
             ProblemKind.SWITCH_WAITING,
-            "MUSTER-0205",
+            NodeCodes.DISK_NEARLY_FULL,
             ProblemKind.BUDGET_FILLING,
-            "MUSTER-0660",
+            NodeCodes.SNAPSHOTS_FAIL,
             ProblemKind.SNAPSHOT_FAILING,
-            "MUSTER-0722",
+            NodeCodes.CREDENTIALS_NOT_RELOADED,
             ProblemKind.CREDENTIALS_EXPIRING,
-            "MUSTER-0723",
+            NodeCodes.CERTIFICATE_EXPIRES,
             ProblemKind.CREDENTIALS_EXPIRING,
-            "MUSTER-0725",
+            NodeCodes.FILE_NOT_RELOADED,
             ProblemKind.CREDENTIALS_EXPIRING,
-            "MUSTER-0726",
+            NodeCodes.TICKET_NOT_VALID,
             ProblemKind.CREDENTIALS_EXPIRING);
 
     private final MusterNode node;

@@ -2,6 +2,7 @@ package io.muster.service.internal.sql;
 
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public record AheadList(DataSource source, String cluster, Host host) {
         });
         if (result instanceof SqlSteps.Stalled stalled) {
             throw new ServiceException(
-                    "MUSTER-0985",
+                    ServiceCodes.SQL_AHEAD_FAILED,
                     ServiceException.Reason.UNAVAILABLE,
                     "the database has failed a statement on muster_effect, so repeat the call: " + stalled.reason());
         }

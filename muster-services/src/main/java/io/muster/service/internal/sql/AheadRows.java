@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -50,7 +51,8 @@ final class AheadRows {
     SqlSteps.@Nullable Foreign refusal(StepOwner owner) throws SQLException {
         for (AheadList.Entry entry : query(SELECT + "step = ?", key(owner.id()))) {
             if (!entry.owner().run().equals(owner.run())) {
-                return new SqlSteps.Foreign("MUSTER-0982 another execution with this key has committed SQL at "
+                return new SqlSteps.Foreign(ServiceCodes.SQL_OF_LOST_EXECUTION
+                        + " another execution with this key has committed SQL at "
                         + entry.committed() + ", and a recovery of the cluster has lost that. This step has not run."
                         + " To keep only the earlier SQL, terminate this execution. To run the step, call 'muster"
                         + " sql-ahead dismiss " + entry.id() + "' or delete the row '" + key(entry.id())

@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -145,7 +146,8 @@ final class Comparison {
         if (steps > 0) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0983 the database is ahead of the recovered cluster: " + steps + " SQL steps of "
+                    ServiceCodes.SQL_AHEAD + " the database is ahead of the recovered cluster: " + steps
+                            + " SQL steps of "
                             + rewind.shard() + " have committed after "
                             + (rewind.since() == 0 ? "its state" : Instant.ofEpochMilli(rewind.since()))
                             + ". Their SQL stays in effect. 'muster sql-ahead' lists all their owners, such as "
@@ -161,7 +163,8 @@ final class Comparison {
         if (!other.isEmpty() && Statements.number(connection, known, own.length(), own) == 0) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0986 the database has no SQL step of the recovered cluster '" + cluster + "', but it has"
+                    ServiceCodes.SQL_OF_OTHER_CLUSTERS + " the database has no SQL step of the recovered cluster '"
+                            + cluster + "', but it has"
                             + " the row '" + other + "' in muster_fence. If the backup is of that cluster, SQL that"
                             + " has committed since will run again: restore it under its own muster.cluster.name");
         }
@@ -172,7 +175,8 @@ final class Comparison {
         if (Statements.number(connection, query, shard, rewind.recovery() * 1000) == 1) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0984 the database may be ahead of the recovered cluster, and Muster cannot tell where,"
+                    ServiceCodes.SQL_AHEAD_INCOMPLETE
+                            + " the database may be ahead of the recovered cluster, and Muster cannot tell where,"
                             + " because " + rewind.shard() + " was recovered from a state below command level 4."
                             + " 'muster sql-ahead' lists only the steps since the upgrade to that level."
                             + " Check the database before you start a lost execution again");

@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -19,8 +20,9 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
             case "MariaDB", "MySQL" -> new MySqlDialect();
             case "H2" -> new H2Dialect();
             default ->
-                throw new SQLFeatureNotSupportedException("MUSTER-0874 the data source connects to " + product
-                        + ", which Muster does not support: use PostgreSQL, MariaDB or MySQL");
+                throw new SQLFeatureNotSupportedException(
+                        ServiceCodes.DATABASE_UNSUPPORTED + " the data source connects to " + product
+                                + ", which Muster does not support: use PostgreSQL, MariaDB or MySQL");
         };
     }
 
@@ -75,8 +77,9 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
             throws SQLException {
         if (returnTo(connection, home) && !last) {
             // The flush would go to the wrong schema, and after it Muster can no longer reach the connection.
-            throw new SQLException("MUSTER-0981 the @Transactional method has returned with another schema selected"
-                    + " than '" + home + "': flush in the method, and select that schema again before it returns");
+            throw new SQLException(ServiceCodes.SCHEMA_CHANGED
+                    + " the @Transactional method has returned with another schema selected" + " than '" + home
+                    + "': flush in the method, and select that schema again before it returns");
         }
         return Statements.execute(connection, update, values);
     }

@@ -1,6 +1,7 @@
 package io.muster.service.internal.sql;
 
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -83,7 +84,9 @@ public final class JdbcSteps implements SqlSteps {
         }
         if (result instanceof Stalled stalled && due("warning", WARN_EVERY)) {
             Driver.LOG.log(
-                    Level.WARNING, "MUSTER-0865 SQL steps are stalled and will be repeated: {0}", stalled.reason());
+                    Level.WARNING,
+                    ServiceCodes.SQL_STEP_REPEATED + " SQL steps are stalled and will be repeated: {0}",
+                    stalled.reason());
         }
         return result;
     }
@@ -230,7 +233,8 @@ public final class JdbcSteps implements SqlSteps {
             if (due("index warning", INDEX_WARN_EVERY)) {
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0867 muster_effect lacks the index of the hourly sweep ({0}): as the owner of the"
+                        ServiceCodes.EFFECT_INDEX_MISSING
+                                + " muster_effect lacks the index of the hourly sweep ({0}): as the owner of the"
                                 + " table, run: create index concurrently {1}",
                         Names.shown(e.toString(), 300),
                         SweepIndex.DEFINITION);

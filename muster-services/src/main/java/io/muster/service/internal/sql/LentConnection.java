@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -31,7 +32,8 @@ final class LentConnection implements InvocationHandler, AutoCloseable {
             return null;
         }
         if (returned && method.getDeclaringClass() != Object.class) {
-            throw new SQLException("MUSTER-0866 the step of this connection has ended: use it only inside the method");
+            throw new SQLException(ServiceCodes.CONNECTION_MISUSED
+                    + " the step of this connection has ended: use it only inside the method");
         }
         boolean ends =
                 switch (name) {
@@ -41,7 +43,7 @@ final class LentConnection implements InvocationHandler, AutoCloseable {
                     default -> false;
                 };
         if (ends) {
-            throw new SQLException("MUSTER-0866 " + name
+            throw new SQLException(ServiceCodes.CONNECTION_MISUSED + " " + name
                     + " is not allowed in a method with sql = true: return to commit, or throw to roll back");
         }
         try {

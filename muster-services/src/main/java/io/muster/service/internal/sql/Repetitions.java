@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.UserFailures;
 import java.sql.SQLException;
@@ -61,8 +62,9 @@ final class Repetitions {
             return null;
         }
         return new SQLException(
-                "MUSTER-0980 the step has run " + used.runs() + " times without a commit, although the database is"
-                        + " reachable. The last error is: " + Names.shown(UserFailures.describe(used.cause()), 300),
+                ServiceCodes.STEP_RAN_TOO_OFTEN + " the step has run " + used.runs()
+                        + " times without a commit, although the database is" + " reachable. The last error is: "
+                        + Names.shown(UserFailures.describe(used.cause()), 300),
                 used.cause());
     }
 }

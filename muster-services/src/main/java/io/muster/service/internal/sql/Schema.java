@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -25,8 +26,8 @@ final class Schema {
         }
         String resource = "io/muster/sql/" + dialect.name() + "/" + table + ".sql";
         if (!create) {
-            throw new SQLException("MUSTER-0875 the table " + table + " does not exist, and " + Database.CREATE_TABLES
-                    + " is false: run " + resource + " from the jar of muster-services");
+            throw new SQLException(ServiceCodes.TABLE_MISSING + " the table " + table + " does not exist, and "
+                    + Database.CREATE_TABLES + " is false: run " + resource + " from the jar of muster-services");
         }
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);

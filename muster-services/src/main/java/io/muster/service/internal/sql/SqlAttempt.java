@@ -1,6 +1,7 @@
 package io.muster.service.internal.sql;
 
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -131,7 +132,8 @@ final class SqlAttempt {
     }
 
     static SQLException notEnlisted() {
-        return new SQLException("MUSTER-0876 the data source does not share one connection within a JTA transaction,"
+        return new SQLException(ServiceCodes.DATA_SOURCE_WITHOUT_JTA
+                + " the data source does not share one connection within a JTA transaction,"
                 + " which a @Transactional step needs: set muster.sql.data-source to the JTA data source of the"
                 + " persistence unit");
     }
@@ -247,8 +249,10 @@ final class SqlAttempt {
                 return late();
             }
             if (transaction != null && transaction.rollbackOnly()) {
-                throw new IllegalStateException("MUSTER-0877 the method returned, but its transaction is marked for"
-                        + " rollback: do not catch the exception of an EntityManager or of a @Transactional method");
+                throw new IllegalStateException(
+                        ServiceCodes.MARKED_FOR_ROLLBACK + " the method returned, but its transaction is marked for"
+                                + " rollback: do not catch the exception of an EntityManager or of a"
+                                + " @Transactional method");
             }
             // A deferred constraint must fail now, because a failed commit is repeated. Under JTA it must wait for the
             // flush, and a failed commit is examined.

@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -117,7 +118,8 @@ public record SqlOperation(
             return new SqlSteps.Committed(
                     header ? Bytes.of(Arrays.copyOfRange(bytes, start, bytes.length)) : row.result());
         }
-        return new SqlSteps.Foreign("MUSTER-0870 the row '" + key + "' of muster_effect was committed by " + writer
+        return new SqlSteps.Foreign(ServiceCodes.OTHER_OPERATION_IN_ROW + " the row '" + key
+                + "' of muster_effect was committed by " + writer
                 + (recovery == 0 ? "" : ", probably before the cluster was recovered")
                 + ". That SQL stays in effect, and this step has not run. To run it, delete the"
                 + " row, or retry an execution anew from this step");

@@ -3,6 +3,7 @@ package io.muster.service.internal.stalls;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -41,7 +42,8 @@ public final class Stalls implements ProblemSource {
     private static final Duration LOG_EVERY = Duration.ofMinutes(5);
     private static final int REASON_MAX = 300;
     private static final int LOGGED_MAX = 100;
-    private static final String RELAY_CAUSE = "MUSTER-0868 it makes no progress, and keeps its messages";
+    private static final String RELAY_CAUSE =
+            ServiceCodes.RELAY_STALLED + " it makes no progress, and keeps its messages";
     private static final Comparator<Stall> OLDEST_FIRST = Comparator.comparing(Stall::age, Comparator.reverseOrder())
             .thenComparing(Stall::subject)
             .thenComparing(Stall::example);
@@ -194,7 +196,7 @@ public final class Stalls implements ProblemSource {
         findings.addOwn("waiting work", () -> waiting.namesByCause().entrySet().stream()
                 .map(cause -> ProblemKind.STRANDED_WORK.inCluster(
                         "",
-                        "MUSTER-0970 waiting for " + Redaction.withoutValues(cause.getKey()),
+                        ServiceCodes.WAITS_FOR_OTHER_CODE + " waiting for " + Redaction.withoutValues(cause.getKey()),
                         cause.getValue().size(),
                         cause.getValue().getFirst()))
                 .toList());
@@ -213,9 +215,11 @@ public final class Stalls implements ProblemSource {
 
     private static String describe(Stall stall) {
         return stall.kind().isRelay()
-                ? "MUSTER-0868 " + stall.subject() + " makes no progress, and keeps its messages: " + stall.example()
+                ? ServiceCodes.RELAY_STALLED + " " + stall.subject() + " makes no progress, and keeps its messages: "
+                        + stall.example()
                 : Names.shown(
-                        "MUSTER-0991 " + stall.subject() + " is stuck: " + stall.cause() + "; " + details(stall),
+                        ServiceCodes.WORK_STUCK + " " + stall.subject() + " is stuck: " + stall.cause() + "; "
+                                + details(stall),
                         3 * REASON_MAX);
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.service.job.internal;
 
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.job.Jobs;
@@ -68,7 +69,7 @@ public final class JobAudit {
         return Stream.concat(open.keySet().stream(), scheduled.keySet().stream())
                 .distinct()
                 .filter(type -> catalog.workflow(type) == null)
-                .map(type -> "MUSTER-0912 this node lacks the code of '" + type + "', which has "
+                .map(type -> ServiceCodes.JOB_CODE_ABSENT + " this node lacks the code of '" + type + "', which has "
                         + open.getOrDefault(type, 0L)
                         + " open jobs and " + scheduled.getOrDefault(type, 0L)
                         + " stored schedules. After a rename, declare it"

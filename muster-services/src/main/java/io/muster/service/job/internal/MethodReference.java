@@ -1,6 +1,7 @@
 package io.muster.service.job.internal;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import java.io.Serializable;
 import java.lang.invoke.SerializedLambda;
 import java.lang.reflect.Method;
@@ -36,7 +37,7 @@ record MethodReference(String receiver, String name, int parameters) {
     }
 
     static ServiceException refused(String text) {
-        return new ServiceException("MUSTER-0911", ServiceException.Reason.MISUSE, text);
+        return new ServiceException(ServiceCodes.NO_SUCH_JOB, ServiceException.Reason.MISUSE, text);
     }
 
     /** Returns whether a class is the receiver or one of its subtypes. */

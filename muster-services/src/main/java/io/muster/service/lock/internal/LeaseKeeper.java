@@ -3,6 +3,7 @@ package io.muster.service.lock.internal;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
@@ -200,7 +201,8 @@ final class LeaseKeeper {
             losses.increment();
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0804 node '" + group.node().id() + "' has lost " + held.size() + " locks, such as '"
+                    ServiceCodes.LOCKS_LOST + " node '" + group.node().id() + "' has lost " + held.size()
+                            + " locks, such as '"
                             + held.getFirst() + "': "
                             + (stopped
                                     ? "they were not closed before the node stopped"

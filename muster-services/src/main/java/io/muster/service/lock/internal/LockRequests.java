@@ -8,6 +8,7 @@ import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
@@ -146,7 +147,7 @@ final class LockRequests {
         hold.discard();
         if (reply instanceof CoordinationReply.Conflict conflict) {
             throw new ServiceException(
-                    "MUSTER-0802",
+                    ServiceCodes.OTHER_PERMITS,
                     ServiceException.Reason.CONFLICT,
                     "'" + Namespace.plain(request.name()) + "' is in use with " + conflict.permits() + " permits, not "
                             + request.permits() + ": use the same number everywhere, or another name");
@@ -168,7 +169,7 @@ final class LockRequests {
 
     private ServiceException withoutLease(Request request) {
         return new ServiceException(
-                "MUSTER-0803",
+                ServiceCodes.NO_LEASE,
                 ServiceException.Reason.UNAVAILABLE,
                 "'" + Namespace.plain(request.name()) + "' was not acquired, because node '"
                         + group.node().id() + "' could not open or renew its lease: try again when it has a quorum");

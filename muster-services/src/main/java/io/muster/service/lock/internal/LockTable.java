@@ -3,6 +3,7 @@ package io.muster.service.lock.internal;
 import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Tokens;
@@ -45,7 +46,7 @@ public final class LockTable {
             long arrival,
             long token,
             long since,
-            @Added(level = 3) boolean shared) {}
+            @Added(level = Levels.READ_LOCKS) boolean shared) {}
 
     /** The notice of a grant to a claim that has waited. */
     record Granted(long lease, long request, long token) {}

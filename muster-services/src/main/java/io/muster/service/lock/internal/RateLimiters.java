@@ -5,8 +5,10 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
@@ -131,7 +133,7 @@ final class RateLimiters {
         try {
             return Optional.of(group.call(new RateCommand.AddPeriod(command)));
         } catch (ServiceException e) {
-            if (!e.code().equals("MUSTER-0814")) {
+            if (!e.code().equals(ServiceCodes.GROUP_LEVEL_TOO_LOW)) {
                 throw e;
             }
             askAgainAt = Waits.deadline(host, ASK_AGAIN_AFTER);
@@ -149,12 +151,12 @@ final class RateLimiters {
     }
 
     private void requireLevel2() {
-        if (group.level() < 2) {
+        if (group.level() < Levels.RATES_AND_TASKS) {
             // The first write of a node raises the level if it can, and the read lets this replica catch up.
             group.call(new TaskCommand.Tick());
-            if (group.currentLevel() < 2) {
+            if (group.currentLevel() < Levels.RATES_AND_TASKS) {
                 throw new ServiceException(
-                        "MUSTER-0813",
+                        ServiceCodes.NO_RATE_LIMITERS,
                         ServiceException.Reason.UNAVAILABLE,
                         "rate limiters are not available yet, because a member is absent or runs an older release:"
                                 + " start or upgrade it, or remove it");
@@ -165,7 +167,7 @@ final class RateLimiters {
     private static MusterException failure(Demand demand, CoordinationReply reply) {
         if (reply instanceof CoordinationReply.OtherPeriod other) {
             return new ServiceException(
-                    "MUSTER-0812",
+                    ServiceCodes.OTHER_PERIOD,
                     ServiceException.Reason.CONFLICT,
                     "the rate limiter '" + demand.name() + "' is in use with a period of " + other.periodMillis()
                             + " ms, and cannot add one of "

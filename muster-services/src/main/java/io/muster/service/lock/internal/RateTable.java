@@ -2,6 +2,7 @@ package io.muster.service.lock.internal;
 
 import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
@@ -57,7 +58,7 @@ public final class RateTable {
             long term,
             long written,
             List<Batch> batches,
-            @Added(level = 4) long unusedFor) {
+            @Added(level = Levels.RATE_PERIODS) long unusedFor) {
         long last() {
             return batches.getLast().time();
         }

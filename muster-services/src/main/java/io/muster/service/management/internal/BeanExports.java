@@ -5,6 +5,7 @@ import io.muster.ServiceException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
+import io.muster.codes.NodeCodes;
 import io.muster.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -63,7 +64,7 @@ final class BeanExports {
 
     private static ServiceException failed(StateObject bean, String why) {
         return new ServiceException(
-                "MUSTER-0670",
+                NodeCodes.BEAN_NOT_EXPORTED,
                 ServiceException.Reason.CONFLICT,
                 "the bean " + bean.name() + " was not exported: " + why);
     }

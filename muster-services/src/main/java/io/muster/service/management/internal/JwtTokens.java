@@ -5,6 +5,7 @@ import io.muster.MusterConfig;
 import io.muster.auth.JwtException;
 import io.muster.auth.JwtRules;
 import io.muster.auth.JwtVerifier;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ record JwtTokens(JwtVerifier verifier, String rolesClaim) {
     }
 
     private static DeploymentRejectedException rejected(String text) {
-        return new DeploymentRejectedException(List.of("MUSTER-0777 " + text));
+        return new DeploymentRejectedException(List.of(ServiceCodes.TOKENS_INVALID + " " + text));
     }
 
     /** Throws a {@link Rejection} with 401 if the token is invalid, and with 403 if it is revoked. */

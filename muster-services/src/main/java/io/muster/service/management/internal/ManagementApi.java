@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.Outcome;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
@@ -242,19 +243,22 @@ public final class ManagementApi {
         if (e instanceof MusterException known) {
             return new ApiResponse.Failure(known.code(), known.outcome(), String.valueOf(known.getMessage()));
         } else if (e instanceof Rejection || e instanceof IllegalArgumentException) {
-            String code = e instanceof Rejection rejection ? rejection.code : "MUSTER-0772";
+            String code = e instanceof Rejection rejection ? rejection.code : ServiceCodes.BAD_REQUEST;
             return new ApiResponse.Failure(code, Outcome.DEFINITE, code + " " + e.getMessage());
         }
-        System.getLogger("io.muster").log(Level.WARNING, "MUSTER-0776 a management request failed", e);
+        System.getLogger("io.muster")
+                .log(Level.WARNING, ServiceCodes.SERVER_FAILED + " a management request failed", e);
         return new ApiResponse.Failure(
-                "MUSTER-0776", Outcome.UNKNOWN, "MUSTER-0776 the request failed: see the node's log");
+                ServiceCodes.SERVER_FAILED,
+                Outcome.UNKNOWN,
+                ServiceCodes.SERVER_FAILED + " the request failed: see the node's log");
     }
 
     private Route route(ApiRequest request) {
         Route route = routes().get(request.route());
         if (route == null && node.config().client()) {
             throw new ServiceException(
-                    "MUSTER-0996",
+                    ServiceCodes.ROUTE_ON_CLIENT,
                     ServiceException.Reason.MISUSE,
                     "node '" + node.id()
                             + "' is a client, and shows only its own configuration and events: ask a member");
@@ -298,7 +302,10 @@ public final class ManagementApi {
         String type = SCRIPTS.contains(name) ? "text/javascript" : FILES.get(name);
         if (type == null) {
             return ApiResponse.error(
-                    404, "MUSTER-0772", Outcome.DEFINITE, "MUSTER-0772 the dashboard has no such file");
+                    404,
+                    ServiceCodes.BAD_REQUEST,
+                    Outcome.DEFINITE,
+                    ServiceCodes.BAD_REQUEST + " the dashboard has no such file");
         }
         return ApiResponse.of(200, type + "; charset=utf-8", out -> {
             try (InputStream in = Objects.requireNonNull(ManagementApi.class.getResourceAsStream(name), name)) {

@@ -5,6 +5,7 @@ import io.muster.GroupException;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
+import io.muster.codes.ServiceCodes;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.service.Service;
 import io.muster.service.Services;
@@ -61,7 +62,8 @@ public final class Probes {
     }
 
     private static ApiResponse refusal(int status, String text) {
-        return ApiResponse.error(status, "MUSTER-0772", Outcome.DEFINITE, "MUSTER-0772 " + text);
+        return ApiResponse.error(
+                status, ServiceCodes.BAD_REQUEST, Outcome.DEFINITE, ServiceCodes.BAD_REQUEST + " " + text);
     }
 
     ApiResponse health() {

@@ -1,5 +1,7 @@
 package io.muster.service.management.internal;
 
+import io.muster.codes.ServiceCodes;
+
 /** A request that the API refuses before it has any effect. */
 final class Rejection extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -11,10 +13,10 @@ final class Rejection extends RuntimeException {
         super(text, null, false, false);
         this.status = status;
         this.code = switch (status) {
-            case 401 -> "MUSTER-0770";
-            case 403 -> "MUSTER-0771";
-            case 429 -> "MUSTER-0773";
-            default -> "MUSTER-0772";
+            case 401 -> ServiceCodes.UNAUTHENTICATED;
+            case 403 -> ServiceCodes.FORBIDDEN;
+            case 429 -> ServiceCodes.TOO_MANY_REQUESTS;
+            default -> ServiceCodes.BAD_REQUEST;
         };
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.internal.operations.Operation;
@@ -50,7 +51,7 @@ record StoredScheduleRoutes(Supplier<Services> services) {
 
     private static ServiceException unknown(Arguments in) {
         return new ServiceException(
-                "MUSTER-0913",
+                ServiceCodes.NO_SUCH_SCHEDULE,
                 ServiceException.Reason.NOT_FOUND,
                 "there is no stored schedule '" + in.text("name") + "': list them for their names");
     }

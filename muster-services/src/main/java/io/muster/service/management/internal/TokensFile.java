@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.auth.JwtVerifier;
+import io.muster.codes.ServiceCodes;
 import io.muster.platform.TextFiles;
 import io.muster.service.internal.config.ServiceKeys;
 import java.io.IOException;
@@ -149,7 +150,7 @@ final class TokensFile {
 
     private static void report(Content read, String problem) {
         if (read.problems().size() < PROBLEMS_MAX) {
-            read.problems().add("MUSTER-0777 " + KEY + ": " + problem);
+            read.problems().add(ServiceCodes.TOKENS_INVALID + " " + KEY + ": " + problem);
         }
     }
 

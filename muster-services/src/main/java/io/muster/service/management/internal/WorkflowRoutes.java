@@ -1,6 +1,7 @@
 package io.muster.service.management.internal;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.workflow.HistoryEntry;
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
 record WorkflowRoutes(Supplier<Services> services) {
 
     /** The codes by which an engine says that it cannot show the data of an execution. */
-    private static final Set<String> NO_DETAILS = Set.of("MUSTER-0871", "MUSTER-0902");
+    private static final Set<String> NO_DETAILS =
+            Set.of(ServiceCodes.SHARD_LEVEL_TOO_LOW, ServiceCodes.NOT_ON_TEMPORAL);
 
     List<Route> routes() {
         return Stream.of(lists(), reads(), repairs(), messages())
@@ -183,7 +185,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         boolean all = in.flag("all") && !in.text("all").isEmpty();
         if (unfiltered && !all) {
             throw new ServiceException(
-                    "MUSTER-0966",
+                    ServiceCodes.FILTER_MISSING,
                     ServiceException.Reason.INVALID,
                     "the filter is empty, so the action would apply to every execution: give a type, a state, an"
                             + " attribute or a time, or confirm with all=true (--all)");
@@ -224,7 +226,7 @@ record WorkflowRoutes(Supplier<Services> services) {
             return new WorkflowViews.Answer(new WorkflowViews(in.caller).value(answer), id);
         } catch (RequestRefusedException e) {
             throw new ServiceException(
-                    "MUSTER-0964",
+                    ServiceCodes.REQUEST_REFUSED,
                     ServiceException.Reason.CONFLICT,
                     "the workflow has refused the request: " + e.getMessage());
         } catch (TimeoutException e) {
@@ -237,7 +239,7 @@ record WorkflowRoutes(Supplier<Services> services) {
 
     private static ServiceException unanswered(String id) {
         return new ServiceException(
-                "MUSTER-0965",
+                ServiceCodes.REQUEST_UNANSWERED,
                 ServiceException.Reason.UNKNOWN,
                 "the request has no answer yet, and stays: to wait again, repeat it with the idempotency key " + id);
     }

@@ -2,6 +2,7 @@ package io.muster.service.outbox.internal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -55,7 +56,7 @@ final class Connections {
         DataSource source = database.source();
         if (source == null) {
             throw new ServiceException(
-                    "MUSTER-0921",
+                    ServiceCodes.NO_OUTBOX_DATABASE,
                     ServiceException.Reason.MISUSE,
                     "the outbox has no database: set muster.sql.data-source, or call Services.useDataSource");
         }
@@ -64,7 +65,7 @@ final class Connections {
 
     static ServiceException failed(Exception cause) {
         ServiceException failure = new ServiceException(
-                "MUSTER-0922",
+                ServiceCodes.OUTBOX_SQL_FAILED,
                 ServiceException.Reason.UNAVAILABLE,
                 "the database has failed a statement on " + TABLE + ": " + Names.shown(cause.toString(), 300));
         failure.initCause(cause);

@@ -1,6 +1,7 @@
 package io.muster.service.outbox.internal;
 
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Transactions;
@@ -52,7 +53,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
             int position = size.getAndIncrement();
             if (position >= ROWS_MAX) {
                 throw new ServiceException(
-                        "MUSTER-0923",
+                        ServiceCodes.TOO_MANY_ROWS,
                         ServiceException.Reason.INVALID,
                         "a transaction can write at most " + ROWS_MAX + " rows to the outbox: commit in parts");
             }
@@ -96,7 +97,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
 
     private static ServiceException noTransaction(String fact, String remedy) {
         return new ServiceException(
-                "MUSTER-0920",
+                ServiceCodes.NO_TRANSACTION,
                 ServiceException.Reason.MISUSE,
                 "the outbox needs a transaction, and " + fact + ": " + remedy);
     }

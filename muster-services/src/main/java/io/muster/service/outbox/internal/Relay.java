@@ -3,6 +3,7 @@ package io.muster.service.outbox.internal;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.workflow.internal.Starts;
@@ -107,7 +108,8 @@ final class Relay {
         if (row.doubtSince() != 0 && now - row.doubtSince() > doubtMax.toMillis()) {
             bury(
                     row,
-                    "MUSTER-0925 an attempt at " + Instant.ofEpochMilli(row.doubtSince()) + " may have taken effect,"
+                    ServiceCodes.ROW_IN_DOUBT + " an attempt at " + Instant.ofEpochMilli(row.doubtSince())
+                            + " may have taken effect,"
                             + " and is too old to be repeated safely: drop the row if its target shows the effect,"
                             + " and otherwise retry it");
             return false;
@@ -161,7 +163,8 @@ final class Relay {
             refused.increment();
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0924 the outbox row " + row.id() + " (" + row.target() + ") is a dead letter, and holds"
+                    ServiceCodes.ROW_DEAD_LETTER + " the outbox row " + row.id() + " (" + row.target()
+                            + ") is a dead letter, and holds"
                             + " back the later rows of its transaction. Retry or drop it. The cause is: " + reason);
         }
     }

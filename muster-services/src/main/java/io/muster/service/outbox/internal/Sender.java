@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.ServiceException;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.workflow.internal.Starts;
 import io.muster.service.workflow.internal.WorkflowClient;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Makes one attempt at the effect of a row, and classifies the outcome. This class is thread-safe. */
 final class Sender {
     /** These describe the configuration of one node, so another node may succeed. */
-    private static final Set<String> FAULTS_OF_A_NODE = Set.of("MUSTER-0801", "MUSTER-0850", "MUSTER-0851");
+    private static final Set<String> FAULTS_OF_A_NODE =
+            Set.of(ServiceCodes.NOT_ENABLED, ServiceCodes.OTHER_SHARD_COUNT, ServiceCodes.NO_SUCH_SHARD_GROUP);
 
     private final Clients clients;
     private final OutboxTable table;
@@ -62,7 +64,8 @@ final class Sender {
         } catch (MalformedValueException e) {
             return new Result(
                     Verdict.REFUSED,
-                    "MUSTER-0927 this release cannot decode the row: retry it when all nodes run the release that"
+                    ServiceCodes.ROW_UNREADABLE
+                            + " this release cannot decode the row: retry it when all nodes run the release that"
                             + " has written it");
         } catch (MusterException e) {
             Verdict temporary = e.outcome() == Outcome.DEFINITE ? Verdict.LATER : Verdict.UNKNOWN;
@@ -86,7 +89,8 @@ final class Sender {
                 if (starts.mayReleaseKey(it.start()) && releases.mayRepeatDeleted(row, it)) {
                     return new Result(
                             Verdict.REFUSED,
-                            "MUSTER-0925 an execution with this key was deleted, and this row may have started it"
+                            ServiceCodes.ROW_IN_DOUBT
+                                    + " an execution with this key was deleted, and this row may have started it"
                                     + " before the database was restored: drop the row if so, and otherwise retry it");
                 }
                 return new Result(Verdict.DONE, "", starts.start(it.start(), it.key(), once));

@@ -2,8 +2,10 @@ package io.muster.service.queue.internal;
 
 import io.muster.Consistency;
 import io.muster.Host;
+import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -106,10 +108,21 @@ public final class QueueClient implements Queues {
         client.checkRoom(home(queue), 0);
         long left = capacity - load(queue).waiting() - more;
         if (left < 0) {
-            throw new OverloadedException("queue '" + queue + "' (capacity " + capacity + ")", Driver.IDLE, null);
+            throw new OverloadedException(limitOf(queue) + " (capacity " + capacity + ")", Driver.IDLE, null);
         }
         // Other nodes admit work too, so each relies on a small share of a large room only.
         rooms.put(queue, new Room(new AtomicLong(left < 10_000 ? 0 : left / 100), Waits.deadline(host, Driver.IDLE)));
+    }
+
+    private static String limitOf(String queue) {
+        return "queue '" + queue + "'";
+    }
+
+    /** Returns whether a failure says that a queue is full or does not exist. */
+    public static boolean isRefusalBy(String queue, MusterException failure) {
+        return failure instanceof OverloadedException full
+                ? full.limit().startsWith(limitOf(queue))
+                : failure.code().equals(ServiceCodes.NO_SUCH_QUEUE);
     }
 
     private QueueState.Settings require(String queue) {
@@ -139,7 +152,7 @@ public final class QueueClient implements Queues {
 
     private static ServiceException unknown(String queue) {
         return new ServiceException(
-                "MUSTER-0910",
+                ServiceCodes.NO_SUCH_QUEUE,
                 ServiceException.Reason.NOT_FOUND,
                 "there is no queue '" + queue + "': set muster.queue." + queue
                         + ".concurrency on all nodes, or call Queues.setLimits");
@@ -212,7 +225,7 @@ public final class QueueClient implements Queues {
     }
 
     private static ServiceException conflict(String text) {
-        return new ServiceException("MUSTER-0914", ServiceException.Reason.CONFLICT, text);
+        return new ServiceException(ServiceCodes.QUEUE_CONFLICT, ServiceException.Reason.CONFLICT, text);
     }
 
     private void call(String queue, QueueCommand command) {

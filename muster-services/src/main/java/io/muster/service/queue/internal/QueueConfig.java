@@ -2,6 +2,7 @@ package io.muster.service.queue.internal;
 
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
+import io.muster.codes.ConfigCodes;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.queue.Rate;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public final class QueueConfig {
                     QueueLimits known = limits.getOrDefault(parts.group(1), QueueLimits.NONE);
                     limits.put(parts.group(1), with(known, parts.group(2), value));
                 } catch (IllegalArgumentException e) {
-                    problems.add("MUSTER-1502 " + key + ": " + e.getMessage());
+                    problems.add(ConfigCodes.BAD_VALUE + " " + key + ": " + e.getMessage());
                 }
             }
         });

@@ -1,6 +1,8 @@
 package io.muster.service.queue.internal;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.queue.QueueLimits;
@@ -41,7 +43,8 @@ final class QueueWorker implements PartWorker {
                 work.begin("it is not declared", "");
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0915 work waits for the queue '" + queue + "', which is not declared: set muster.queue."
+                        ServiceCodes.QUEUE_UNDECLARED + " work waits for the queue '" + queue
+                                + "', which is not declared: set muster.queue."
                                 + queue
                                 + ".concurrency on all nodes, or set its limits through Queues or the management API");
             }
@@ -60,7 +63,7 @@ final class QueueWorker implements PartWorker {
 
     @Override
     public void scan() {
-        if (leader.level() < 2) {
+        if (leader.level() < Levels.JOBS_AND_RETRIES) {
             return;
         }
         List<QueueCommand> missing = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.muster.service.schedule.internal;
 
 import io.muster.ApplyContext;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.coordination.CoordinationCommand;
@@ -42,23 +43,23 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level() {
-        return 4;
+        return Levels.RATE_PERIODS;
     }
 
     @Override
     public int level(CoordinationCommand command) {
         if (command instanceof RateCommand.AddPeriod) {
-            return 4;
+            return Levels.RATE_PERIODS;
         }
         if (command instanceof LockCommand.AcquireShared) {
-            return 3;
+            return Levels.READ_LOCKS;
         }
         return command instanceof TaskCommand.Upgrade
                         || command instanceof TaskCommand.Redeclare
                         || command instanceof TaskCommand.Forget
                         || command instanceof TaskCommand.Unregister
                         || command instanceof RateCommand
-                ? 2
+                ? Levels.RATES_AND_TASKS
                 : 1;
     }
 

@@ -2,7 +2,9 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -104,7 +106,7 @@ final class ScheduleLoop {
         if (unfinished != null) {
             recover(unfinished, view);
         } else if (!view.progress().times().equals(schedule.toString())
-                || (group.level() >= 2 && !view.fromEnd().equals(Optional.of(fromEnd)))) {
+                || (group.level() >= Levels.RATES_AND_TASKS && !view.fromEnd().equals(Optional.of(fromEnd)))) {
             redeclare(view);
         } else if (view.control().triggered() != 0) {
             runTriggered(view);
@@ -155,7 +157,7 @@ final class ScheduleLoop {
             }
         }
         write(
-                group.level() >= 2
+                group.level() >= Levels.RATES_AND_TASKS
                         ? new TaskCommand.Redeclare(name, token, schedule.toString(), fromEnd, now.toEpochMilli())
                         : new TaskCommand.Declare(name, token, schedule.toString()));
     }
@@ -227,7 +229,7 @@ final class ScheduleLoop {
     private void logSkipped(String what) {
         Driver.LOG.log(
                 Level.WARNING,
-                "MUSTER-0809 schedule '" + Namespace.plain(name) + "' skips " + what
+                ServiceCodes.SKIPPED_AFTER_RECOVERY + " schedule '" + Namespace.plain(name) + "' skips " + what
                         + ", which may have run before the cluster was recovered: trigger a run if one is missing");
     }
 
@@ -259,7 +261,7 @@ final class ScheduleLoop {
     }
 
     private String describe(TaskCommand.Run run) {
-        return "MUSTER-0807 the run of schedule '" + Namespace.plain(name) + "' for "
+        return ServiceCodes.RUN_FAILED + " the run of schedule '" + Namespace.plain(name) + "' for "
                 + Instant.ofEpochMilli(run.time());
     }
 

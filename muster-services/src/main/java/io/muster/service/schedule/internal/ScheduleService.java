@@ -2,7 +2,9 @@ package io.muster.service.schedule.internal;
 
 import io.muster.MusterException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -230,7 +232,7 @@ public final class ScheduleService implements ClusterSchedules {
         String stored = stored(name);
         if (!isCandidate(stored) && single.get(stored).progress().isEmpty()) {
             throw new ServiceException(
-                    "MUSTER-0805",
+                    ServiceCodes.NO_SUCH_TASK,
                     ServiceException.Reason.NOT_FOUND,
                     "there is no schedule '" + name + "': use a name from the list of schedules");
         }
@@ -252,7 +254,7 @@ public final class ScheduleService implements ClusterSchedules {
         String stored = existing(name);
         if (!isCandidate(stored) && single.get(stored).holder().isEmpty()) {
             throw new ServiceException(
-                    "MUSTER-0808",
+                    ServiceCodes.NO_CANDIDATE,
                     ServiceException.Reason.CONFLICT,
                     "no node runs the schedule '" + name + "', so it was not triggered: start a node that declares it");
         }
@@ -262,9 +264,9 @@ public final class ScheduleService implements ClusterSchedules {
     @Override
     public void delete(String name) {
         String stored = existing(name);
-        if (group.currentLevel() < 2) {
+        if (group.currentLevel() < Levels.RATES_AND_TASKS) {
             throw new ServiceException(
-                    "MUSTER-0811",
+                    ServiceCodes.TASK_NOT_REMOVED,
                     ServiceException.Reason.CONFLICT,
                     "the schedule '" + name + "' was not removed: upgrade all members first");
         }

@@ -2,6 +2,7 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.LogClock;
@@ -113,7 +114,9 @@ final class SingletonService implements ClusterSingletons {
         if (tenure.cancelled()) {
             if (failure != null && !(failure instanceof InterruptedException)) {
                 UserFailures.log(
-                        Level.WARNING, "MUSTER-0806 singleton '" + context.name() + "' failed while ending", failure);
+                        Level.WARNING,
+                        ServiceCodes.SINGLETON_FAILED + " singleton '" + context.name() + "' failed while ending",
+                        failure);
             }
             return;
         }
@@ -123,8 +126,9 @@ final class SingletonService implements ClusterSingletons {
             failed.increment();
             UserFailures.log(
                     Level.WARNING,
-                    "MUSTER-0806 singleton '" + context.name() + "' failed, " + failures + " times in a row; it starts"
-                            + " again in " + BACKOFF.after(failures).toSeconds() + " s",
+                    ServiceCodes.SINGLETON_FAILED + " singleton '" + context.name() + "' failed, " + failures
+                            + " times in a row; it starts" + " again in "
+                            + BACKOFF.after(failures).toSeconds() + " s",
                     failure);
         }
         group.call(new TaskCommand.Exited(name, context.token(), failures));

@@ -2,6 +2,8 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Consistency;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
@@ -83,16 +85,17 @@ public final class TaskInventory {
         if (list(Consistency.LINEARIZABLE).stream()
                 .noneMatch(task -> task.kind() == kind && task.name().equals(name))) {
             throw new ServiceException(
-                    "MUSTER-0805",
+                    ServiceCodes.NO_SUCH_TASK,
                     ServiceException.Reason.NOT_FOUND,
                     "there is no " + what + " '" + name + "': use a name from the list of tasks");
         }
-        if (group.level() < 2 || !(group.call(new TaskCommand.Forget(stored)) instanceof CoordinationReply.Done)) {
+        if (group.level() < Levels.RATES_AND_TASKS
+                || !(group.call(new TaskCommand.Forget(stored)) instanceof CoordinationReply.Done)) {
             throw new ServiceException(
-                    "MUSTER-0811",
+                    ServiceCodes.TASK_NOT_REMOVED,
                     ServiceException.Reason.CONFLICT,
                     "the " + what + " '" + name + "' was not removed: "
-                            + (group.level() < 2
+                            + (group.level() < Levels.RATES_AND_TASKS
                                     ? "upgrade all members first"
                                     : "stop the nodes that declare it first"));
         }

@@ -1,6 +1,7 @@
 package io.muster.service.schedule.internal;
 
 import io.muster.ApplyContext;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -264,7 +265,7 @@ final class TaskTable {
 
     void vacated(String name, ApplyContext context) {
         // The timer is also what lists a singleton that has lost its last candidate.
-        boolean listed = tables.level() >= 2 && Namespace.SINGLETON.contains(name);
+        boolean listed = tables.level() >= Levels.RATES_AND_TASKS && Namespace.SINGLETON.contains(name);
         if (listed || exits.find(name) != null || schedules.find(name) != null || controls.find(name) != null) {
             abandoned.set(name, context.time().plus(ABANDONED_AFTER));
         }

@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.IdempotencyConflictException;
+import io.muster.service.internal.Levels;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -13,9 +14,8 @@ import java.util.UUID;
  */
 public final class DeletionMarks {
     /** No key is released below this level. */
-    private static final int LEVEL = 4;
-
     private final Shards shards;
+
     private volatile boolean enabled;
 
     DeletionMarks(Shards shards) {
@@ -29,7 +29,7 @@ public final class DeletionMarks {
 
     /** Records a deletion. Call this before the deletion itself. */
     public void mark(ShardId shard, String type, String key) {
-        if (enabled && shards.level(shard, LEVEL) >= LEVEL) {
+        if (enabled && shards.level(shard, Levels.EVICTION) >= Levels.EVICTION) {
             String mark = markOf(type, key);
             // Removes the record of a question, or an earlier mark, which would expire too soon.
             shards.call(shard, new ShardCommand.ReleaseKeys(List.of(mark)), shards.options());
@@ -45,7 +45,7 @@ public final class DeletionMarks {
      * the given idempotency key. That key is then spent. The question takes a write and a key.
      */
     public boolean isUnguarded(ShardId shard, String type, String key, String idempotencyKey) {
-        return shards.level(shard, LEVEL) >= LEVEL
+        return shards.level(shard, Levels.EVICTION) >= Levels.EVICTION
                 && isTaken(shard, markOf(type, key))
                 && !isTaken(shard, idempotencyKey);
     }

@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.MusterConfig;
+import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.RuntimeKeys;
 import io.muster.service.internal.config.ServiceKeys;
@@ -22,7 +23,8 @@ final class HeapCheck {
         if (ofShards + ofKeys <= heap) {
             return Optional.empty();
         }
-        return Optional.of("MUSTER-0995 the limits do not fit the heap of " + (heap >> 20) + " MiB: " + held
+        return Optional.of(ServiceCodes.HEAP_TOO_SMALL + " the limits do not fit the heap of " + (heap >> 20) + " MiB: "
+                + held
                 + " full shards (muster.shards, muster.shard.max-bytes=" + each + ") take up to " + (ofShards >> 20)
                 + " MiB, and idempotency keys (muster.idempotency.max-bytes) " + (ofKeys >> 20)
                 + " MiB. Finished work fills the shards over time: raise the heap, or lower muster.shard.max-bytes");

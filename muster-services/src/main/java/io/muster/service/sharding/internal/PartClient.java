@@ -5,9 +5,11 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +89,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     /** Returns a command level that a shard has reached. It is exact up to level 2, and 1 if it is not known. */
     public int level(ShardId shard) {
         awaitReadable(shard);
-        return shards.level(shard, 2);
+        return shards.level(shard, Levels.JOBS_AND_RETRIES);
     }
 
     /** Returns whether a shard is known to have a command level, without waiting for an upgrade. */
@@ -98,7 +100,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Returns whether a shard has command level 2, after a wait of some seconds if this node has just begun to ask. */
     public boolean awaitLevel2(ShardId shard) {
-        return awaitLevel(shard, 2);
+        return awaitLevel(shard, Levels.JOBS_AND_RETRIES);
     }
 
     /** Like {@link #awaitLevel2}, for any level. */
@@ -110,14 +112,14 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Throws {@link ServiceException} unless a shard has command level 2, which a feature needs. */
     public void requireLevel2(ShardId shard, String feature) {
-        requireLevel(shard, 2, feature);
+        requireLevel(shard, Levels.JOBS_AND_RETRIES, feature);
     }
 
     /** Like {@link #requireLevel2}, for any level. */
     public void requireLevel(ShardId shard, int level, String feature) {
         if (!awaitLevel(shard, level)) {
             throw new ServiceException(
-                    "MUSTER-0871",
+                    ServiceCodes.SHARD_LEVEL_TOO_LOW,
                     ServiceException.Reason.UNAVAILABLE,
                     feature + " needs command level " + level + ", and " + shard.name()
                             + " reaches it only when all members have"

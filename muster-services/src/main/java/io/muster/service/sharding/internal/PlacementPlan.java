@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.codes.NodeCodes;
 import io.muster.service.sharding.NodeShards;
 import java.util.Collections;
 import java.util.Comparator;
@@ -247,7 +248,8 @@ final class PlacementPlan {
     Optional<String> problem() {
         List<String> disabled = in(NodeShards.State.DISABLED);
         if (!disabled.isEmpty()) {
-            return Optional.of("MUSTER-0931 no shard moves while the members " + disabled + " run without placement:"
+            return Optional.of(NodeCodes.MEMBER_WITHOUT_PLACEMENT + " no shard moves while the members " + disabled
+                    + " run without placement:"
                     + " upgrade them, set muster.placement.enabled=true there and restart them");
         }
         for (Shard shard : shards) {
@@ -258,9 +260,10 @@ final class PlacementPlan {
             boolean known =
                     !shard.voters().isEmpty() || !in(NodeShards.State.DEAD).isEmpty();
             if (shard.leader() == null && known && 2 * present <= shard.voters().size()) {
-                return Optional.of("MUSTER-0937 " + shard.id().name()
-                        + " has no leader, and no majority of its replicas " + shard.voters()
-                        + " is running: start those nodes with their data, or restore a backup");
+                return Optional.of(
+                        NodeCodes.SHARD_LOST_MAJORITY + " " + shard.id().name()
+                                + " has no leader, and no majority of its replicas " + shard.voters()
+                                + " is running: start those nodes with their data, or restore a backup");
             }
         }
         for (Shard shard : shards) {
@@ -268,8 +271,9 @@ final class PlacementPlan {
                     .filter(id -> !keeps(id, shard) && !is(id, NodeShards.State.WITNESS))
                     .toList();
             if (!poor.isEmpty()) {
-                return Optional.of("MUSTER-0936 no node can take " + shard.id().name() + " from " + poor
-                        + ", because it needs " + replicas + " replicas: add a node that may run it");
+                return Optional.of(NodeCodes.NO_NODE_FOR_REPLICA + " no node can take "
+                        + shard.id().name() + " from " + poor + ", because it needs " + replicas
+                        + " replicas: add a node that may run it");
             }
         }
         return Optional.empty();

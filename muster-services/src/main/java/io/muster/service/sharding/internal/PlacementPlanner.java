@@ -10,9 +10,11 @@ import io.muster.RequestException;
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
+import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.config.PermanentMembers;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
@@ -90,7 +92,7 @@ final class PlacementPlanner {
     record HandOver(
             ShardId shard,
             String to,
-            @Added(level = 4) @Nullable Boolean optional) implements Request {}
+            @Added(level = Levels.EVICTION) @Nullable Boolean optional) implements Request {}
 
     /** The answer to every request; {@code bytes} has the sizes of the shards that the node leads. */
     record Offer(boolean ready, boolean draining, boolean mayLead, int weight, Map<String, Long> bytes) {}
@@ -195,7 +197,7 @@ final class PlacementPlanner {
                 .toList();
         if (!shards.placed() || !members.contains(member)) {
             throw new ServiceException(
-                    "MUSTER-0930",
+                    NodeCodes.NOT_PLACEABLE,
                     shards.placed() ? ServiceException.Reason.NOT_FOUND : ServiceException.Reason.CONFLICT,
                     shards.placed()
                             ? "there is no member '" + Names.shown(member, 128) + "': use one of " + members
@@ -379,7 +381,7 @@ final class PlacementPlanner {
                 postponed.put(shard.id(), Waits.deadline(host, MOVE.multipliedBy(TRIES)));
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0938 the move of " + move + " is postponed for a minute: " + e.getMessage());
+                        NodeCodes.SLOW_MOVE + " the move of " + move + " is postponed for a minute: " + e.getMessage());
             }
             throw e;
         }

@@ -7,6 +7,7 @@ import io.muster.MusterNode;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Definition;
@@ -70,7 +71,7 @@ final class ShardBalancer {
             int weight,
             List<String> groups,
             int view,
-            @Added(level = 3) @Nullable List<String> declined) {
+            @Added(level = Levels.PURE_STEPS) @Nullable List<String> declined) {
         static final Offer NONE = new Offer(0, List.of(), 0, null);
 
         Offer declining(Collection<String> shards) {

@@ -3,6 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +14,15 @@ sealed interface ShardCommand {
             long term,
             int shards,
             long maxBytes,
-            @Added(level = 4) boolean keepsResults) implements ShardCommand {
+            @Added(level = Levels.EVICTION) boolean keepsResults) implements ShardCommand {
         Begin(long term, int shards, long maxBytes) {
             this(term, shards, maxBytes, false);
         }
     }
 
     /** Raises the shard to a command level, which every member supports. Later entries are applied at that level. */
-    record Upgrade(int level, @Added(level = 4) boolean keepsResults) implements ShardCommand {
+    record Upgrade(
+            int level, @Added(level = Levels.EVICTION) boolean keepsResults) implements ShardCommand {
         Upgrade(int level) {
             this(level, false);
         }
@@ -34,7 +36,8 @@ sealed interface ShardCommand {
             String part,
             long token,
             Bytes body,
-            @Added(level = 2) CallContexts.@Nullable Values context) implements ShardCommand {
+            @Added(level = Levels.JOBS_AND_RETRIES) CallContexts.@Nullable Values context)
+            implements ShardCommand {
         Run(String part, long token, Bytes body) {
             this(part, token, body, null);
         }
@@ -54,18 +57,19 @@ sealed interface ShardCommand {
             ShardId source,
             long first,
             List<Outbox.Letter> letters,
-            @Added(level = 2) boolean afterGap) implements ShardCommand {}
+            @Added(level = Levels.JOBS_AND_RETRIES) boolean afterGap)
+            implements ShardCommand {}
 
     /** Carries a part of the body of one letter, which has {@code size} bytes and does not fit a command. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record RelayPiece(Relay piece, int offset, int size) implements ShardCommand {}
 
     /** Records the {@code muster.idempotency.window} of the leader. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record SetKeyWindow(long millis) implements ShardCommand {}
 
     /** Removes idempotency keys that no caller can send again. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record ReleaseKeys(List<String> keys) implements ShardCommand {}
 
     /** Removes the letters that a target has received. */

@@ -2,6 +2,7 @@ package io.muster.service.sharding.internal;
 
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
@@ -60,7 +61,7 @@ public final class ShardLayout {
         Integer count = counts.get(group);
         if (count == null) {
             throw new ServiceException(
-                    "MUSTER-0851",
+                    ServiceCodes.NO_SUCH_SHARD_GROUP,
                     ServiceException.Reason.MISUSE,
                     "there is no shard group '" + Names.shown(group, 40) + "': use one of " + counts.keySet()
                             + ", or set muster.shard-group.<name>.shards on all nodes");

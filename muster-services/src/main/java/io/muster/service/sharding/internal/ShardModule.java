@@ -3,7 +3,9 @@ package io.muster.service.sharding.internal;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
@@ -138,7 +140,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
     /** Begins to remove idempotency keys that no caller can send again. If that fails, they stay for their window. */
     public void releaseKeys(ShardId shard, List<String> keys) {
         Shards shards = started().shards();
-        if (shards.level(shard, 4) >= 4) {
+        if (shards.level(shard, Levels.EVICTION) >= Levels.EVICTION) {
             var unused = shards.submit(shard, new ShardCommand.ReleaseKeys(keys), shards.options());
         }
     }
@@ -166,7 +168,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
                                 ? List.of()
                                 : List.of(ProblemKind.BUDGET_FILLING.inCluster(
                                         id.name(),
-                                        "MUSTER-0869 over " + ShardRunner.NEARLY_FULL_PERCENT
+                                        ServiceCodes.SHARD_NEARLY_FULL + " over " + ShardRunner.NEARLY_FULL_PERCENT
                                                 + " % of muster.shard.max-bytes cannot be evicted",
                                         1,
                                         detail));

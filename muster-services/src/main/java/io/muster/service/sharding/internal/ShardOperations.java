@@ -3,6 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.Backup;
 import io.muster.ServiceException;
 import io.muster.apply.KeySizes;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardStatus;
 import io.muster.service.sharding.Sharding;
@@ -63,7 +64,7 @@ final class ShardOperations implements Sharding {
         }
         if (shards.node().config().client()) {
             throw new ServiceException(
-                    "MUSTER-0996",
+                    ServiceCodes.ROUTE_ON_CLIENT,
                     ServiceException.Reason.MISUSE,
                     "node '" + shards.node().id() + "' is a client and leads no shard: set the weight on a member");
         }

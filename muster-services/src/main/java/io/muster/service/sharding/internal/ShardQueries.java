@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.ReadTimeoutException;
 import io.muster.Requests;
 import io.muster.ServiceException;
+import io.muster.codes.NodeCodes;
 import io.muster.service.internal.query.GroupQueries;
 import io.muster.service.internal.query.GroupQueries.Address;
 import java.time.Duration;
@@ -81,7 +82,7 @@ final class ShardQueries {
                         + limit + ", because " + reason);
             }
             return new ServiceException(
-                    "MUSTER-0935",
+                    NodeCodes.SHARD_READ_TIMEOUT,
                     ServiceException.Reason.UNAVAILABLE,
                     name(shard) + " is placed on other nodes and did not answer within " + limit + ", because " + reason
                             + ": try again");

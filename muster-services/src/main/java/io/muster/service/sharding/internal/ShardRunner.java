@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
@@ -143,7 +144,8 @@ final class ShardRunner {
         if (percent >= NEARLY_FULL_PERCENT && !nearlyFull) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0869 " + id.name() + " holds " + percent + " % of muster.shard.max-bytes="
+                    ServiceCodes.SHARD_NEARLY_FULL + " " + id.name() + " holds " + percent
+                            + " % of muster.shard.max-bytes="
                             + shards.maxBytes() + ", and refuses new work at 100 %: remove saved states and dead"
                             + " letters, shorten the retention of workflows, or raise the limit");
         }

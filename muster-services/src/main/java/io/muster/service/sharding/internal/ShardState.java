@@ -5,6 +5,7 @@ import io.muster.apply.ReleasedKeys;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The command level that the shards reach by themselves. */
-    static final int LEVEL = 5;
+    static final int LEVEL = Levels.KEPT_FAILURES;
 
     /** Leaves room for a billion numbers in each second between two recoveries. */
     private static final int NUMBER_BITS = 30;
@@ -102,11 +103,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     public int level(ShardCommand command) {
         return switch (command) {
             case ShardCommand.Upgrade upgrade -> upgrade.level();
-            case ShardCommand.Run run when run.context() != null -> 2;
-            case ShardCommand.RelayPiece piece -> 2;
-            case ShardCommand.SetKeyWindow window -> 2;
-            case ShardCommand.ReleaseKeys release -> 4;
-            case ShardCommand.Relay relay when relay.afterGap() -> 2;
+            case ShardCommand.Run run when run.context() != null -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.RelayPiece piece -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.SetKeyWindow window -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.ReleaseKeys release -> Levels.EVICTION;
+            case ShardCommand.Relay relay when relay.afterGap() -> Levels.JOBS_AND_RETRIES;
             default -> 1;
         };
     }
@@ -152,7 +153,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 };
         // Again, because this entry may be the upgrade.
         noticeRecovery(entry);
-        if (currentLevel() >= 4) {
+        if (currentLevel() >= Levels.EVICTION) {
             lastTime.set(now);
             if (level4Since.value() == 0) {
                 level4Since.set(now);
@@ -166,7 +167,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     }
 
     private void upgrade(ShardCommand.Upgrade upgrade) {
-        boolean reaches4 = currentLevel() < 4 && upgrade.level() >= 4;
+        boolean reaches4 = currentLevel() < Levels.EVICTION && upgrade.level() >= Levels.EVICTION;
         upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level()));
         if (reaches4) {
             keepsResults.set(upgrade.keepsResults() ? 1 : 0);
@@ -180,7 +181,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     /** Evicts finished work until the shard is below its limit. Callers have counted that room as free. */
     private void makeRoom(long now) {
-        boolean more = currentLevel() >= 4;
+        boolean more = currentLevel() >= Levels.EVICTION;
         for (int i = 0; finished != null && more && i < EVICTIONS_PER_ENTRY && full(); i++) {
             more = finished.evict(now, keepsResults.value() != 0);
         }
@@ -188,14 +189,14 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     /** Returns what the shard holds, given the limit and the clock of this node. */
     ShardUsage usage(long limit, long now) {
-        return finished == null || currentLevel() < 4
+        return finished == null || currentLevel() < Levels.EVICTION
                 ? ShardUsage.of(limit, bytes())
                 : finished.usage(limit, bytes(), Math.max(now, lastTime.value()), keepsResults.value() != 0);
     }
 
     /** Another shard may remember numbers that this one has drawn and lost, so they all continue far above those. */
     private void noticeRecovery(ApplyContext entry) {
-        if (currentLevel() >= 2 && entry.recovery() > recovery.value()) {
+        if (currentLevel() >= Levels.JOBS_AND_RETRIES && entry.recovery() > recovery.value()) {
             recovery.set(entry.recovery());
             rewoundTo.set(lastTime.value());
             parts.values().forEach(part -> part.recovered(entry));
@@ -242,7 +243,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
         shards.set(begin.shards());
         maxBytes.set(begin.maxBytes());
-        keepsResults.set(currentLevel() >= 4 && begin.keepsResults() ? 1 : 0);
+        keepsResults.set(currentLevel() >= Levels.EVICTION && begin.keepsResults() ? 1 : 0);
         token.set(tables.tokens().next(entry));
         return new ShardReply.Done(token.value());
     }
@@ -252,7 +253,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             return new ShardReply.Stale();
         }
         String[] name = attempt.work().split("/", 2);
-        if (currentLevel() >= 4 && mounted(name[0]).logic.hasEnded(name[1])) {
+        if (currentLevel() >= Levels.EVICTION && mounted(name[0]).logic.hasEnded(name[1])) {
             // The work has ended since the leader read it, so nothing would ever remove its row.
             return new ShardReply.Done(0);
         }
@@ -295,7 +296,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** Returns the next letters for a target that has confirmed a number. */
     ShardCommand.Relay batch(ShardId target, long confirmed, int maxBytes) {
         long first = outbox.next(target, confirmed);
-        boolean afterGap = currentLevel() >= 2 && first != confirmed + 1;
+        boolean afterGap = currentLevel() >= Levels.JOBS_AND_RETRIES && first != confirmed + 1;
         return new ShardCommand.Relay(id, first, outbox.batch(target, confirmed, maxBytes), afterGap);
     }
 

@@ -1,5 +1,7 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.MemberLevels;
 import io.muster.service.internal.Recoveries;
 import java.time.Duration;
@@ -12,7 +14,8 @@ final class ShardUpgrader {
 
     ShardUpgrader(Shards shards) {
         this.shards = shards;
-        this.levels = new MemberLevels(shards.node(), "shard", ShardState.LEVEL, "MUSTER-0862 entities and workflows");
+        this.levels = new MemberLevels(
+                shards.node(), "shard", ShardState.LEVEL, ServiceCodes.SHARD_LEVEL_HELD + " entities and workflows");
     }
 
     /** Upgrades the shard of a tenure if it can, tells the tenure its level, and records what that level needs. */
@@ -27,7 +30,9 @@ final class ShardUpgrader {
             tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
         }
         long window = shards.node().config().sessions().idempotencyWindow().toMillis();
-        if (tenure.level() >= 2 && window > 0 && shards.local(tenure.id(), ShardState::keyWindow) != window) {
+        if (tenure.level() >= Levels.JOBS_AND_RETRIES
+                && window > 0
+                && shards.local(tenure.id(), ShardState::keyWindow) != window) {
             shards.call(
                     tenure.id(),
                     new ShardCommand.SetKeyWindow(window),
@@ -37,16 +42,20 @@ final class ShardUpgrader {
 
     /** From level 2 on the shard's other work does not wait for the answers of the members. */
     private int reachable(ShardTenure tenure, int current) {
-        boolean level2 = current >= 2 || excludesOldMembers(tenure) || allConfirm(2, MemberLevels.WAIT);
+        boolean level2 = current >= Levels.JOBS_AND_RETRIES
+                || excludesOldMembers(tenure)
+                || allConfirm(Levels.JOBS_AND_RETRIES, MemberLevels.WAIT);
         if (level2 && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
             return ShardState.LEVEL;
         }
-        return level2 && current < 4 && allConfirm(4, Duration.ZERO) ? 4 : level2 ? 2 : 1;
+        return level2 && current < Levels.EVICTION && allConfirm(Levels.EVICTION, Duration.ZERO)
+                ? Levels.EVICTION
+                : level2 ? Levels.JOBS_AND_RETRIES : 1;
     }
 
     /** A node of command level 1 cannot join after such a recovery, so an absent member must not delay level 2. */
     private static boolean excludesOldMembers(ShardTenure tenure) {
-        return tenure.level() < 2 && Recoveries.numberOf(tenure.term()) > 0;
+        return tenure.level() < Levels.JOBS_AND_RETRIES && Recoveries.numberOf(tenure.term()) > 0;
     }
 
     /** All members count, because a shard may move to any of them, and all of them read its state. */

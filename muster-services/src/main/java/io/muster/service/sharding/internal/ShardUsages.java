@@ -2,6 +2,7 @@ package io.muster.service.sharding.internal;
 
 import io.muster.Consistency;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class ShardUsages {
     /** Returns the usage of a shard wherever it is. A local read may be a second old on a node without a replica. */
     ShardUsage read(ShardId id, Consistency level) {
         // An older leader does not know the query.
-        if (shards.level(id, 4) < 4) {
+        if (shards.level(id, Levels.EVICTION) < Levels.EVICTION) {
             return peek(id);
         }
         boolean holds = shards.holds(id);

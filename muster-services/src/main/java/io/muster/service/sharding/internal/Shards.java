@@ -11,6 +11,7 @@ import io.muster.NotReadyException;
 import io.muster.ReadTimeoutException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
@@ -241,7 +242,7 @@ final class Shards {
         Replica replica = replicas.get(id);
         if (replica == null) {
             throw new ServiceException(
-                    "MUSTER-0851",
+                    ServiceCodes.NO_SUCH_SHARD_GROUP,
                     ServiceException.Reason.MISUSE,
                     "node '" + node.id() + "' lacks " + id.name() + ": configure the same shard groups on all nodes");
         }
@@ -398,7 +399,7 @@ final class Shards {
         int recorded = recorded(group);
         if (recorded == 0) {
             throw new ServiceException(
-                    "MUSTER-0852",
+                    ServiceCodes.SHARDS_WITHOUT_LEADER,
                     ServiceException.Reason.UNAVAILABLE,
                     "the shard group '" + group
                             + (client ? "' has no leader that this client reaches" : "' has not had a leader yet")
@@ -409,7 +410,7 @@ final class Shards {
             String key =
                     group.equals(ShardId.DEFAULT_GROUP) ? "muster.shards" : "muster.shard-group." + group + ".shards";
             throw new ServiceException(
-                    "MUSTER-0850",
+                    ServiceCodes.OTHER_SHARD_COUNT,
                     ServiceException.Reason.MISUSE,
                     "node '" + node.id() + "' has " + key + "=" + configured + ", but the cluster was created with "
                             + recorded + ": set " + key + "=" + recorded + " and restart the node");

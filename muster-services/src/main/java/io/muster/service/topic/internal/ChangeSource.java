@@ -5,6 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.OverloadedException;
 import io.muster.apply.ForwardingApplyContext;
 import io.muster.codec.view.StateObject;
+import io.muster.codes.ServiceCodes;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
@@ -98,8 +99,8 @@ public final class ChangeSource
                 // The write has changed the state already, so it cannot be refused.
                 Driver.LOG.log(
                         Level.ERROR,
-                        "MUSTER-0952 topic '" + feed.topic + "' misses an event of entry " + index + ": "
-                                + e.getMessage());
+                        ServiceCodes.EVENT_NOT_ENCODABLE + " topic '" + feed.topic + "' misses an event of entry "
+                                + index + ": " + e.getMessage());
             }
         }
     }

@@ -4,6 +4,7 @@ import io.muster.CommandRejectedException;
 import io.muster.Host;
 import io.muster.Member;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
@@ -109,7 +110,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
                     default -> "the producer is closed; open another";
                 };
         return new ServiceException(
-                "MUSTER-0956",
+                ServiceCodes.NOTHING_SENT,
                 result == Result.CLOSED ? ServiceException.Reason.CLOSED : ServiceException.Reason.UNAVAILABLE,
                 "a message of topic '" + topic + "' was not sent: " + why);
     }
@@ -128,7 +129,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
     void publish(TransientHub.Message message) {
         if (!message.type().equals(type.name())) {
             throw new ServiceException(
-                    "MUSTER-0945",
+                    ServiceCodes.OTHER_MESSAGE_TYPE,
                     ServiceException.Reason.CONFLICT,
                     "the producer of topic '" + topic + "' sends " + type.name() + ", not " + message.type()
                             + ": use two topics");
@@ -184,7 +185,10 @@ final class ChannelProducer<T> implements TopicProducer<T> {
         try {
             sink.handle(new Undelivered<>(type.decode(lost.message()), lost.node(), lost.reason()));
         } catch (Throwable e) {
-            UserFailures.log(Level.WARNING, "MUSTER-0958 the sink of topic '" + topic + "' failed", e);
+            UserFailures.log(
+                    Level.WARNING,
+                    ServiceCodes.STREAM_CALLBACK_FAILED + " the sink of topic '" + topic + "' failed",
+                    e);
         }
     }
 

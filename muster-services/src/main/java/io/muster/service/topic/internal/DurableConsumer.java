@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterException;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
@@ -122,8 +123,8 @@ final class DurableConsumer<T> {
         boolean passing = e instanceof MusterException failure && failure.retryable();
         UserFailures.log(
                 passing ? Level.DEBUG : Level.WARNING,
-                "MUSTER-0949 consumer '" + name + "' of topic '" + topic.name() + "' tries again in " + retry.toMillis()
-                        + " ms: " + e.getMessage(),
+                ServiceCodes.CONSUMER_FAILED + " consumer '" + name + "' of topic '" + topic.name()
+                        + "' tries again in " + retry.toMillis() + " ms: " + e.getMessage(),
                 e instanceof HandlerFailure ? Objects.requireNonNull(e.getCause()) : e);
     }
 
@@ -181,7 +182,7 @@ final class DurableConsumer<T> {
             if (message.missed() > 0) {
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0950 consumer '" + name + "' missed " + message.missed()
+                        ServiceCodes.MESSAGES_TRIMMED + " consumer '" + name + "' missed " + message.missed()
                                 + " trimmed messages of topic '" + topic.name()
                                 + "': raise the retention, or use the policy REFUSE");
             }

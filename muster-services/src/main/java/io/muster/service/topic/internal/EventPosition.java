@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 import java.util.Comparator;
 
 /**
@@ -11,7 +12,7 @@ record EventPosition(
         long millis,
         long index,
         int ordinal,
-        @Added(level = 2) long recovery) implements Comparable<EventPosition> {
+        @Added(level = Levels.LARGE_EVENTS) long recovery) implements Comparable<EventPosition> {
     static final EventPosition START = new EventPosition(0, 0, 0, 0);
 
     private static final Comparator<EventPosition> ORDER = Comparator.comparingLong(EventPosition::recovery)

@@ -3,8 +3,10 @@ package io.muster.service.topic.internal;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.stalls.Stalls;
@@ -125,8 +127,8 @@ final class EventRelay {
         if (refused.put(target.topic(), Waits.deadline(topics.host(), Driver.IDLE)) == null) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0953 the events of group " + source + " wait for topic '" + target.topic() + "', "
-                            + reply.kind() + ": " + reply.text());
+                    ServiceCodes.EVENTS_REFUSED + " the events of group " + source + " wait for topic '"
+                            + target.topic() + "', " + reply.kind() + ": " + reply.text());
         }
         return false;
     }
@@ -138,7 +140,7 @@ final class EventRelay {
     private TopicReply sendInPieces(EventOutbox.Target target, TopicCommand.Event event) {
         int size = event.value().size();
         int room = topics.room(piece(target, event, size, size)) - LENGTH_BYTES;
-        if (room < 1 || topics.level() < 2) {
+        if (room < 1 || topics.level() < Levels.LARGE_EVENTS) {
             return TopicReply.refused(
                     TopicReply.Kind.TOO_LARGE,
                     "an event of " + size + " bytes exceeds muster.limits.command-size: raise it"

@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.OverloadedException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Wakeup;
@@ -62,7 +63,10 @@ final class FlowSubscription<T> implements Flow.Subscription {
                 subscriber.onError(end);
             }
         } catch (Throwable e) {
-            UserFailures.log(Level.WARNING, "MUSTER-0958 a Flow.Subscriber of a topic failed, and was cancelled", e);
+            UserFailures.log(
+                    Level.WARNING,
+                    ServiceCodes.STREAM_CALLBACK_FAILED + " a Flow.Subscriber of a topic failed, and was cancelled",
+                    e);
         }
     }
 

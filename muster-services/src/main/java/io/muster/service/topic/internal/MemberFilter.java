@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.Member;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.UserFailures;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,7 +25,8 @@ final class MemberFilter {
         } catch (Throwable e) {
             UserFailures.log(
                     logged.getAndSet(true) ? Level.DEBUG : Level.WARNING,
-                    "MUSTER-0958 a predicate of topic '" + topic + "' failed, so it excludes the node",
+                    ServiceCodes.STREAM_CALLBACK_FAILED + " a predicate of topic '" + topic
+                            + "' failed, so it excludes the node",
                     e);
             return false;
         }

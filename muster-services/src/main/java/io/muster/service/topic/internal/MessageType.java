@@ -4,6 +4,7 @@ import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.TypeNames;
@@ -89,7 +90,7 @@ public record MessageType<T>(
             return builds.read(() -> Objects.requireNonNull(codec.decode(bytes.array())));
         } catch (MalformedValueException e) {
             throw new ServiceException(
-                    "MUSTER-0948",
+                    ServiceCodes.MESSAGE_MISMATCH,
                     ServiceException.Reason.MISUSE,
                     "a message does not fit " + name + ": " + e.getMessage());
         }

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.topic.Retention;
 import java.util.List;
 
@@ -30,11 +31,11 @@ sealed interface TopicCommand {
     record Tick() implements TopicCommand {}
 
     /** Raises the group to level 2. */
-    @Added(level = 2)
+    @Added(level = Levels.LARGE_EVENTS)
     record Upgrade() implements TopicCommand {}
 
     /** Carries the bytes from {@code at} of an event that exceeds one command. The last piece relays the event. */
-    @Added(level = 2)
+    @Added(level = Levels.LARGE_EVENTS)
     record Piece(String topic, String type, String source, Event part, int at, boolean last, long totalMax)
             implements TopicCommand {}
 

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 
 /** The reply to a {@link TopicCommand}. */
@@ -29,9 +30,12 @@ record TopicReply(Kind kind, long offset, String text) {
         return switch (kind) {
             case DONE -> offset;
             case FULL -> throw new OverloadedException(text, Driver.IDLE, null);
-            case OTHER_TYPE -> throw new ServiceException("MUSTER-0945", ServiceException.Reason.CONFLICT, text);
-            case NOT_FOUND -> throw new ServiceException("MUSTER-0946", ServiceException.Reason.NOT_FOUND, text);
-            case TOO_LARGE -> throw new ServiceException("MUSTER-0947", ServiceException.Reason.INVALID, text);
+            case OTHER_TYPE ->
+                throw new ServiceException(ServiceCodes.OTHER_MESSAGE_TYPE, ServiceException.Reason.CONFLICT, text);
+            case NOT_FOUND ->
+                throw new ServiceException(ServiceCodes.NO_SUCH_TOPIC, ServiceException.Reason.NOT_FOUND, text);
+            case TOO_LARGE ->
+                throw new ServiceException(ServiceCodes.BEYOND_RETENTION, ServiceException.Reason.INVALID, text);
         };
     }
 }

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
@@ -40,16 +41,16 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     @Override
     public int level() {
-        return 2;
+        return Levels.LARGE_EVENTS;
     }
 
     @Override
     public int level(TopicCommand command) {
         return switch (command) {
-            case TopicCommand.Upgrade it -> 2;
-            case TopicCommand.Piece it -> 2;
+            case TopicCommand.Upgrade it -> Levels.LARGE_EVENTS;
+            case TopicCommand.Piece it -> Levels.LARGE_EVENTS;
             case TopicCommand.Relay it ->
-                it.events().stream().anyMatch(event -> event.position().recovery() != 0) ? 2 : 1;
+                it.events().stream().anyMatch(event -> event.position().recovery() != 0) ? Levels.LARGE_EVENTS : 1;
             default -> 1;
         };
     }

@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
@@ -136,7 +137,7 @@ final class TransientHub {
         }
         if (producers.putIfAbsent(topic, producer) != null) {
             throw new ServiceException(
-                    "MUSTER-0957",
+                    ServiceCodes.PRODUCER_EXISTS,
                     ServiceException.Reason.CONFLICT,
                     "node '" + node.id() + "' already has a producer of topic '" + topic
                             + "': share it, or close it first");

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
@@ -298,7 +299,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             if (Long.bitCount(skipped) == 1) {
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0973 a subscriber of topic '" + topic + "' has skipped " + skipped
+                        ServiceCodes.MESSAGES_SKIPPED + " a subscriber of topic '" + topic + "' has skipped " + skipped
                                 + " messages that need " + newer.lacking()
                                 + ". Finish the deployment, or use a durable topic");
             }
@@ -366,7 +367,8 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             hub.node().telemetry().counter("muster_topic_subscribers_cut_total").increment();
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0951 a subscriber of " + type.name() + " on topic '" + topic + "' was cut off: " + reason);
+                    ServiceCodes.SUBSCRIBER_CUT_OFF + " a subscriber of " + type.name() + " on topic '" + topic
+                            + "' was cut off: " + reason);
         }
         return true;
     }

@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.Conditions;
 import io.muster.Member;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.topic.MessageHandler;
 import io.muster.service.topic.ProducerOptions;
@@ -76,7 +77,7 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
     private void requireMember(String action) {
         if (hub.node().config().client()) {
             throw new ServiceException(
-                    "MUSTER-0974",
+                    ServiceCodes.TRANSIENT_TOPIC_ON_CLIENT,
                     ServiceException.Reason.MISUSE,
                     "a client cannot " + action + " the transient topic '" + name
                             + "': run this code on a member, or use a durable topic");

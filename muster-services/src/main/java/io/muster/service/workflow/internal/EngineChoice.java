@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.SqlSteps;
 import java.util.ServiceLoader;
@@ -36,7 +37,7 @@ public final class EngineChoice {
     }
 
     private static ServiceException refused(String text) {
-        return new ServiceException("MUSTER-0890", ServiceException.Reason.MISUSE, text);
+        return new ServiceException(ServiceCodes.ENGINE_MISSING, ServiceException.Reason.MISUSE, text);
     }
 
     /** Starts the external engine, if any, and returns the engine for callers. */

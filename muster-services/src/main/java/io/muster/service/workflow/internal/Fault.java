@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.masking.Secrets;
 import java.util.List;
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 public record Fault(
         String type,
         String message,
-        @Added(level = 2) @Nullable String stack,
-        @Added(level = 2) @Nullable Fault cause,
-        @Added(level = 2) @Nullable Bytes thrown) {
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable String stack,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Fault cause,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Bytes thrown) {
     /** The longest stored text about a failure. */
     public static final int TEXT_MAX = 1000;
 

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.view.JsonValues;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowCode;
@@ -152,7 +153,7 @@ public final class JsonCalls {
                     .map(signal -> signal.getKey() + " (" + String.join(" or ", signal.getValue()) + ")")
                     .collect(Collectors.joining(", "));
             throw new ServiceException(
-                    "MUSTER-0962",
+                    ServiceCodes.NO_SUCH_SIGNAL,
                     ServiceException.Reason.INVALID,
                     "this node knows no signal or request '" + Names.shown(message.name(), 60) + "'"
                             + (message.valueType().isEmpty() ? "" : " of type " + Names.shown(message.valueType(), 60))
@@ -170,7 +171,7 @@ public final class JsonCalls {
     public WorkflowType require(String type) {
         return Objects.requireNonNullElseGet(catalog.workflow(type), () -> {
             throw new ServiceException(
-                    "MUSTER-0961",
+                    ServiceCodes.WORKFLOW_CODE_ABSENT,
                     ServiceException.Reason.NOT_FOUND,
                     "this node lacks the code of workflow '" + Names.shown(type, 100) + "', which checks the value: use"
                             + " one of " + catalog.names() + ", or ask another node");
@@ -178,6 +179,6 @@ public final class JsonCalls {
     }
 
     private static ServiceException unfit(String text) {
-        return new ServiceException("MUSTER-0963", ServiceException.Reason.INVALID, text);
+        return new ServiceException(ServiceCodes.JSON_MISMATCH, ServiceException.Reason.INVALID, text);
     }
 }

@@ -11,6 +11,7 @@ import io.muster.codec.type.CodecProblem;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.TypeNames;
@@ -59,8 +60,12 @@ public final class Payloads {
     public record Signal(
             String type,
             Bytes value,
-            @Added(level = 2) @Nullable String formerly,
-            @Added(level = 2) @Nullable String request) {
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            String formerly,
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            String request) {
         /** Decodes the envelope. */
         public static Signal of(Bytes bytes) {
             return Objects.requireNonNull(SIGNALS.decode(bytes.array()));

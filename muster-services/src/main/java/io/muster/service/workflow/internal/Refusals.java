@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.workflow.WorkflowInfo;
 
@@ -12,7 +13,7 @@ public final class Refusals {
     /** Returns the exception for an execution that does not exist. */
     public static ServiceException unknown(String type, String key) {
         return new ServiceException(
-                "MUSTER-0880",
+                ServiceCodes.NO_SUCH_EXECUTION,
                 ServiceException.Reason.NOT_FOUND,
                 "there is no workflow " + type + "/" + key
                         + ": it was never started, or its retention has ended, or a full shard has evicted it");
@@ -21,7 +22,7 @@ public final class Refusals {
     /** Returns the exception for an execution of which only the key is kept. */
     public static ServiceException evicted(WorkflowInfo info) {
         return new ServiceException(
-                "MUSTER-0987",
+                ServiceCodes.HISTORY_EVICTED,
                 ServiceException.Reason.NOT_FOUND,
                 "workflow " + info.type() + "/" + info.key() + " has ended as " + info.state()
                         + ", and its result and history have expired."
@@ -32,7 +33,7 @@ public final class Refusals {
     /** Returns the exception for an execution that has lost its steps, and kept its result. */
     public static ServiceException historyEvicted(String type, String key) {
         return new ServiceException(
-                "MUSTER-0987",
+                ServiceCodes.HISTORY_EVICTED,
                 ServiceException.Reason.NOT_FOUND,
                 "a full shard has evicted the history of workflow " + type + "/" + key
                         + ", and has kept its result. To keep histories longer, raise muster.shard.max-bytes");
@@ -41,7 +42,7 @@ public final class Refusals {
     /** Returns the exception for a start with another input. */
     public static ServiceException conflict(String type, String key) {
         return new ServiceException(
-                "MUSTER-0881",
+                ServiceCodes.OTHER_INPUT,
                 ServiceException.Reason.CONFLICT,
                 "workflow " + type + "/" + key + " was started with another input: use another key");
     }
@@ -49,7 +50,7 @@ public final class Refusals {
     /** Returns the exception for a change of a closed execution. */
     public static ServiceException closed(String type, String key) {
         return new ServiceException(
-                "MUSTER-0882",
+                ServiceCodes.EXECUTION_ENDED,
                 ServiceException.Reason.CLOSED,
                 "workflow " + type + "/" + key + " has ended and takes no more requests");
     }
@@ -65,13 +66,15 @@ public final class Refusals {
     /** Returns the exception for a repair that the state of an execution does not allow. */
     public static ServiceException unfit(String type, String key, String reason) {
         return new ServiceException(
-                "MUSTER-0901", ServiceException.Reason.CONFLICT, "workflow " + type + "/" + key + " " + reason);
+                ServiceCodes.REPAIR_REFUSED,
+                ServiceException.Reason.CONFLICT,
+                "workflow " + type + "/" + key + " " + reason);
     }
 
     /** Returns the exception for a feature that an engine lacks. */
     public static ServiceException unsupported(String feature) {
         return new ServiceException(
-                "MUSTER-0902",
+                ServiceCodes.NOT_ON_TEMPORAL,
                 ServiceException.Reason.MISUSE,
                 feature + " is not available for executions on Temporal: use muster.workflow.engine=muster");
     }
@@ -86,7 +89,7 @@ public final class Refusals {
     /** Returns the exception for a heartbeat of an attempt that no longer counts. */
     public static ServiceException givenUp() {
         return new ServiceException(
-                "MUSTER-0903",
+                ServiceCodes.ATTEMPT_GIVEN_UP,
                 ServiceException.Reason.CLOSED,
                 "this attempt has timed out, or its execution or leader has ended: let this exception pass");
     }
@@ -94,7 +97,7 @@ public final class Refusals {
     /** Returns the exception for a request that its execution has closed over. */
     public static ServiceException unanswered(String type, String key, String name) {
         return new ServiceException(
-                "MUSTER-0904",
+                ServiceCodes.ENDED_WITHOUT_ANSWER,
                 ServiceException.Reason.CLOSED,
                 "workflow " + type + "/" + key + " has ended without answering the request '" + name
                         + "', or no longer keeps the answer");
@@ -106,10 +109,10 @@ public final class Refusals {
     }
 
     static ServiceException misuse(String text) {
-        return new ServiceException("MUSTER-0883", ServiceException.Reason.MISUSE, text);
+        return new ServiceException(ServiceCodes.WORKFLOW_MISUSE, ServiceException.Reason.MISUSE, text);
     }
 
     static ServiceException invalid(String text) {
-        return new ServiceException("MUSTER-0884", ServiceException.Reason.INVALID, text);
+        return new ServiceException(ServiceCodes.INVALID_VALUE, ServiceException.Reason.INVALID, text);
     }
 }

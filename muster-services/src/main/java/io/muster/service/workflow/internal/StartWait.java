@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Driver;
@@ -79,6 +80,6 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
 
     /** Returns the exception of a call that has no timeout to report. */
     static ServiceException notYet(String message) {
-        return new ServiceException("MUSTER-0880", ServiceException.Reason.NOT_FOUND, message);
+        return new ServiceException(ServiceCodes.NO_SUCH_EXECUTION, ServiceException.Reason.NOT_FOUND, message);
     }
 }

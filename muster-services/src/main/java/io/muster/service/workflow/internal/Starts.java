@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.IdempotencyConflictException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -110,7 +111,7 @@ public final class Starts {
         WorkflowType type = catalog.workflow(stored.type());
         if (type == null) {
             throw new ServiceException(
-                    "MUSTER-0912",
+                    ServiceCodes.JOB_CODE_ABSENT,
                     ServiceException.Reason.UNAVAILABLE,
                     "this node lacks the code of '" + stored.type() + "': deploy it under that name");
         }

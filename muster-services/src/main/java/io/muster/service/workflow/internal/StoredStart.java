@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.StartOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,7 @@ public record StoredStart(
         Options options,
         SortedMap<String, String> context,
         long order,
-        @Added(level = 4) long keyWindow) {
+        @Added(level = Levels.EVICTION) long keyWindow) {
     /** Stands for the window of a key that Muster has generated, which no caller repeats. */
     public static final long GENERATED_KEY = -1;
 
@@ -93,7 +94,7 @@ public record StoredStart(
 
     /** Returns the form that a shard may store. Older nodes drop the window when they read a command. */
     public StoredStart atLevel(int level) {
-        return level >= 4 ? this : withKeyWindow(0);
+        return level >= Levels.EVICTION ? this : withKeyWindow(0);
     }
 
     /** Returns a copy with another window for its key. */

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.bytecode.CodeFingerprint;
 import io.muster.codec.type.TypeVariables;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -295,7 +296,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     public void parked(WorkflowParked event, @Nullable Throwable cause) {
         Driver.LOG.log(
                 Level.WARNING,
-                "MUSTER-0887 workflow " + event.type() + "/" + event.key() + " is parked: " + event.reason()
+                ServiceCodes.PARKED + " workflow " + event.type() + "/" + event.key() + " is parked: " + event.reason()
                         + ". Fix the cause and resume it, or terminate it",
                 cause);
         for (Consumer<WorkflowParked> listener : listeners) {

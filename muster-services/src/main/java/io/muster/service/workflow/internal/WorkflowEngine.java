@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.codec.type.Added;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.StartOutcome;
 import io.muster.service.workflow.WorkflowInfo;
@@ -38,8 +39,11 @@ public interface WorkflowEngine {
     record Snapshot(
             WorkflowInfo info,
             Bytes result,
-            @Added(level = 2) @Nullable Fault fault,
-            @Added(level = 4) boolean evicted) {
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Fault fault,
+
+            @Added(level = Levels.EVICTION) boolean evicted) {
         /** Creates the snapshot of an execution that is kept. */
         public Snapshot(WorkflowInfo info, Bytes result, @Nullable Fault fault) {
             this(info, result, fault, false);

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -106,8 +107,9 @@ public final class WorkflowMonitor {
     /** Reports a failed attempt, and the delay before the next one if there is one. */
     public void attemptFailed(ActivityType type, ActivityContext attempt, Throwable cause, Optional<Duration> retry) {
         log.warn(
-                "MUSTER-0892" + type.name(),
-                "MUSTER-0892 attempt " + attempt.attempt() + " at activity '" + type.name() + "' of workflow "
+                ServiceCodes.ATTEMPT_FAILED + type.name(),
+                ServiceCodes.ATTEMPT_FAILED + " attempt " + attempt.attempt() + " at activity '" + type.name()
+                        + "' of workflow "
                         + attempt.workflowKey() + " failed; "
                         + retry.map(delay -> "the next follows in " + delay).orElse("no other follows"),
                 StackTraces.unwrap(cause));
@@ -115,8 +117,9 @@ public final class WorkflowMonitor {
 
     private void abandoned(ActivityPermits.Holder attempt, Throwable where) {
         log.warn(
-                "MUSTER-0905" + attempt.activity(),
-                "MUSTER-0905 activity '" + attempt.activity() + "' of workflow " + attempt.workflowKey()
+                ServiceCodes.THREAD_ABANDONED + attempt.activity(),
+                ServiceCodes.THREAD_ABANDONED + " activity '" + attempt.activity() + "' of workflow "
+                        + attempt.workflowKey()
                         + " has ignored its interrupt for " + ActivityPermits.GRACE.toSeconds()
                         + " s, and its thread is abandoned. This node has " + permits.abandoned()
                         + " such threads, and those beyond " + permits.abandonedMax()
@@ -127,13 +130,23 @@ public final class WorkflowMonitor {
 
     /** Reports an execution that has ended as failed. */
     public void executionFailed(String type, String key, String failure, @Nullable Fault fault) {
-        warn("MUSTER-0893", type, key, "has failed: " + failure, fault == null ? null : fault.recorded());
+        warn(
+                ServiceCodes.EXECUTION_FAILED,
+                type,
+                key,
+                "has failed: " + failure,
+                fault == null ? null : fault.recorded());
     }
 
     /** Reports a signal of another type than the code expects. */
     public void signalSetAside(String type, String key, String signal, String reason) {
         count("muster_workflow_signals_set_aside_total", type);
-        warn("MUSTER-0894", type, key, "has set aside a signal '" + signal + "': " + reason + ". Send it again", null);
+        warn(
+                ServiceCodes.SIGNAL_SET_ASIDE,
+                type,
+                key,
+                "has set aside a signal '" + signal + "': " + reason + ". Send it again",
+                null);
     }
 
     /** Describes the unread signals of an execution, given the name of each; empty if there are none. */
@@ -152,13 +165,13 @@ public final class WorkflowMonitor {
     /** Reports an execution that has closed with unread signals. */
     public void signalsUnread(String type, String key, Collection<String> names) {
         names.forEach(name -> count("muster_workflow_signals_unread_total", type));
-        warn("MUSTER-0895", type, key, "has ended with " + describeUnread(names), null);
+        warn(ServiceCodes.SIGNALS_UNREAD, type, key, "has ended with " + describeUnread(names), null);
     }
 
     private void blocked(CodeWatchdog.Watch run, Throwable where) {
         count("muster_workflow_code_blocked_total", run.type);
         warn(
-                "MUSTER-0896",
+                ServiceCodes.SLOW_WORKFLOW_CODE,
                 run.type,
                 run.key,
                 "has spent " + CodeWatchdog.LIMIT.toSeconds() + " s in its code without a step. Every replay repeats"
@@ -169,7 +182,7 @@ public final class WorkflowMonitor {
     /** Reports a cancellation of an execution whose code has survived an earlier one. */
     public void cancelledAgain(String type, String key) {
         warn(
-                "MUSTER-0897",
+                ServiceCodes.CANCELLATION_CAUGHT,
                 type,
                 key,
                 "is cancelled again, because it has caught an earlier cancellation. Let CancelledException pass, or"
@@ -179,7 +192,7 @@ public final class WorkflowMonitor {
 
     /** Reports that changed code replays a call with other arguments. */
     public void argumentsChanged(String type, String key, String difference) {
-        warn("MUSTER-0898", type, key, "continues under changed code: " + difference, null);
+        warn(ServiceCodes.ARGUMENTS_CHANGED, type, key, "continues under changed code: " + difference, null);
     }
 
     /** Ends the monitor's thread. */

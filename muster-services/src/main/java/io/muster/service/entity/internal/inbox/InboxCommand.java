@@ -4,6 +4,7 @@ import io.muster.codec.type.Added;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Levels;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ public sealed interface InboxCommand {
             Bytes arguments,
             List<Address> callers,
             long keepReply,
-            @Added(level = 2) CallContexts.@Nullable Values context) {
+            @Added(level = Levels.JOBS_AND_RETRIES) CallContexts.@Nullable Values context) {
         /** Creates a call without context. */
         public Call(Address to, String method, Bytes arguments, List<Address> callers, long keepReply) {
             this(to, method, arguments, callers, keepReply, null);
@@ -67,7 +68,9 @@ public sealed interface InboxCommand {
             Bytes reply,
             @Nullable Bytes state,
             List<Enqueue> tells,
-            @Added(level = 2) @Nullable Forget nested)
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Forget nested)
             implements InboxCommand {
         /** Creates the end of a message without nested calls. */
         public Done(String id, Replies.Kind kind, Bytes reply, @Nullable Bytes state, List<Enqueue> tells) {
@@ -81,11 +84,11 @@ public sealed interface InboxCommand {
     }
 
     /** Drops the replies to calls whose caller has finished, also those that are yet to come. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Forget(List<String> ids) implements InboxCommand {}
 
     /** Deletes the saved state of an entity, unless one of its calls may be running. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record DeleteState(Address of) implements InboxCommand {}
 
     /** Counts a failed delivery. A negative back-off makes the message a dead letter. */

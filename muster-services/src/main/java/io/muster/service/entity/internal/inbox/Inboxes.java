@@ -3,6 +3,7 @@ package io.muster.service.entity.internal.inbox;
 import io.muster.service.entity.StoredMessage;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
 import io.muster.service.sharding.internal.PartContext;
@@ -224,7 +225,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         long now = now(context);
         long position = nextPosition(context);
         String id = enqueue.id().isEmpty() ? MessageIds.of(context.shard(), position) : enqueue.id();
-        Message earlier = context.level() >= 2 ? messages.find(id) : null;
+        Message earlier = context.level() >= Levels.JOBS_AND_RETRIES ? messages.find(id) : null;
         if (earlier != null) {
             // A recovery has rewound the sender, which has run its method again.
             if (earlier.call().with(0, null).equals(enqueue.call().with(0, null))) {

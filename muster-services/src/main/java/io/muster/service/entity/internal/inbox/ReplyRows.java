@@ -4,6 +4,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.service.entity.internal.inbox.Replies.Reply;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.ServiceCodecs;
 import java.util.ArrayDeque;
@@ -121,7 +122,7 @@ final class ReplyRows extends Rows {
     }
 
     long weight(int level) {
-        return level >= 5 ? weight - (long) (ROW_BYTES - PACKED_ROW_BYTES) * keyed.size() : weight;
+        return level >= Levels.KEPT_FAILURES ? weight - (long) (ROW_BYTES - PACKED_ROW_BYTES) * keyed.size() : weight;
     }
 
     @Override

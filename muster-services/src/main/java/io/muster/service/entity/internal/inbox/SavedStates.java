@@ -1,6 +1,7 @@
 package io.muster.service.entity.internal.inbox;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartTables;
@@ -47,7 +48,7 @@ public final class SavedStates {
         } else if (state != null) {
             states.put(call.to(), state);
         }
-        if (context.level() < 2) {
+        if (context.level() < Levels.JOBS_AND_RETRIES) {
             return;
         }
         if (!context.full()) {
@@ -67,7 +68,7 @@ public final class SavedStates {
 
     /** Forgets what the methods have done in a full shard, once it has room again. */
     void tick(PartContext<?> context) {
-        if (context.level() >= 4 && barred.size() > 0 && !context.full()) {
+        if (context.level() >= Levels.EVICTION && barred.size() > 0 && !context.full()) {
             unbar();
         }
     }

@@ -1,6 +1,7 @@
 package io.muster.service.job.internal.schedule;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.internal.StoredStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ record Plan(
             int version,
             long retention,
             String queue,
-            @Added(level = 4) long keyWindow) {
+            @Added(level = Levels.EVICTION) long keyWindow) {
         /** Returns a start as this code declares it. A queue that the schedule has chosen stays. */
         StoredStart applyTo(ScheduleState.Definition definition) {
             StoredStart target = definition.target();

@@ -2,6 +2,7 @@ package io.muster.service.job.internal.schedule;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
 import io.muster.service.job.Overlap;
@@ -54,7 +55,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             long anchor,
             String target,
             Progress progress,
-            @Added(level = 4) long bytes) {}
+            @Added(level = Levels.EVICTION) long bytes) {}
 
     /** The notice that a schedule needs a plan. */
     enum Notice {
@@ -219,7 +220,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         boolean ownQueue = (put.target() == null && old != null) ? old.ownQueue() : put.ownQueue();
         definitions.put(put.name(), new Definition(put.times(), target.atLevel(context.level()), ownQueue, anchor));
         long start = put.times().start();
-        boolean startsNow = context.level() >= 4 && start <= now && now - start <= RECENT_START_MILLIS;
+        boolean startsNow = context.level() >= Levels.EVICTION && start <= now && now - start <= RECENT_START_MILLIS;
         long cursor = startsNow ? start - 1 : now;
         if (old == null) {
             store(put.name(), new Progress(0, cursor, 0, 0, false, null, null, new Progress.Counts(0, 0, 0)), context);

@@ -1,9 +1,11 @@
 package io.muster.service.job.internal.schedule;
 
 import io.muster.MusterException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
+import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartWorker;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.internal.StoredStart;
@@ -204,7 +206,8 @@ final class ScheduleWorker implements PartWorker {
         if (planner.firstMissed() != 0) {
             Driver.LOG.log(
                     Level.WARNING,
-                    "MUSTER-0916 the stored schedule '" + due.name() + "' leaves out its occurrences from "
+                    ServiceCodes.OCCURRENCES_MISSED + " the stored schedule '" + due.name()
+                            + "' leaves out its occurrences from "
                             + Instant.ofEpochMilli(planner.firstMissed()) + " that are later than its catch-up of "
                             + Duration.ofMillis(due.definition().times().catchUp())
                             + ": backfill them if they are needed");
@@ -222,7 +225,7 @@ final class ScheduleWorker implements PartWorker {
         try {
             checkRoom.accept(target, key);
         } catch (MusterException e) {
-            if (e.getMessage().contains("queue '" + queue + "'")) {
+            if (QueueClient.isRefusalBy(queue, e)) {
                 refusedQueues.put(queue, e);
             }
             throw e;

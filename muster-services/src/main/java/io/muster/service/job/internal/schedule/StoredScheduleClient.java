@@ -3,6 +3,7 @@ package io.muster.service.job.internal.schedule;
 import io.muster.Consistency;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -176,13 +177,13 @@ public final class StoredScheduleClient implements StoredSchedules {
         ScheduleCommand.Reply reply = client.call(shard(name), command, client.options());
         if (reply == ScheduleCommand.Reply.UNKNOWN && !(command instanceof ScheduleCommand.Delete)) {
             throw new ServiceException(
-                    "MUSTER-0913",
+                    ServiceCodes.NO_SUCH_SCHEDULE,
                     ServiceException.Reason.NOT_FOUND,
                     "there is no stored schedule '" + name + "': create it with put");
         }
         if (reply == ScheduleCommand.Reply.BUSY) {
             throw new ServiceException(
-                    "MUSTER-0917",
+                    ServiceCodes.OTHER_BACKFILL,
                     ServiceException.Reason.CONFLICT,
                     "the stored schedule '" + name + "' is backfilling another period: wait for that, or cancel it");
         }

@@ -4,6 +4,7 @@ import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.WriteOptions;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
@@ -150,7 +151,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         engine.room().forReopening(shard(), key);
         inspection.explanations().forEach(explain -> engine.call(explain.key(), explain));
         // Below command level 4 every retry gives new keys.
-        boolean own = anew && client.awaitLevel(shard(), 4);
+        boolean own = anew && client.awaitLevel(shard(), Levels.EVICTION);
         engine.call(key, own ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
     }
 
@@ -162,7 +163,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     /** Cancels the selected ancestors first, which would otherwise fail because their child was cancelled. */
     @Override
     public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
-        if (!client.awaitLevel(shard(), 4)) {
+        if (!client.awaitLevel(shard(), Levels.EVICTION)) {
             cancelBelowLevel4(info);
             return;
         }
@@ -176,7 +177,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             // An execution that closes after the cancellation of its parent has not refused.
             if (line.size() == 1) {
                 engine.call(each, new JournalCommand.CancelOnce(each));
-            } else if (client.awaitLevel(engine.shard(each), 4)) {
+            } else if (client.awaitLevel(engine.shard(each), Levels.EVICTION)) {
                 client.call(engine.shard(each), new JournalCommand.CancelOnce(each), client.options());
             }
         }
@@ -286,7 +287,8 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     private JournalQueries.SignalRoom admit(
             ShardId shard, String signal, Bytes value, @Nullable String idempotencyKey) {
         engine.sensitive().reportTo(shard);
-        var asked = new JournalQueries.SignalTo(key, signal, client.hasLevel(shard, 4) ? idempotencyKey : null);
+        var asked = new JournalQueries.SignalTo(
+                key, signal, client.hasLevel(shard, Levels.EVICTION) ? idempotencyKey : null);
         JournalQueries.SignalRoom room =
                 client.read(shard, Consistency.LINEARIZABLE, JournalQueries.SIGNAL_ROOM, asked);
         if (room == null) {

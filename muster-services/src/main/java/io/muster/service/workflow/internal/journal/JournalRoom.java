@@ -3,7 +3,9 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardUsage;
@@ -39,7 +41,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
      * work takes twice its limit. A store can hold far more than the heap.
      */
     void forReopening(ShardId shard, RunKey key) {
-        if (client.hasLevel(shard, 4)
+        if (client.hasLevel(shard, Levels.EVICTION)
                 && isCrowded(shard, Consistency.LOCAL)
                 && isCrowded(shard, Consistency.LINEARIZABLE)
                 && Boolean.TRUE.equals(client.read(shard, Consistency.LINEARIZABLE, JournalQueries.UNCOUNTED, key))) {
@@ -74,7 +76,8 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
             return null;
         }
         if (usage.refused(bytes).stream().anyMatch(holder -> holder.type().equals(child.type()))) {
-            return "the budget of " + shard.name() + " (MUSTER-0988) to admit a child '" + child.type() + "'";
+            return "the budget of " + shard.name() + " (" + ServiceCodes.BUDGET_USED_UP + ") to admit a child '"
+                    + child.type() + "'";
         }
         return usage.overfilled(bytes) ? "room in " + shard.name() + " (muster.shard.max-bytes) for a child" : null;
     }
@@ -91,7 +94,8 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
         return usage.refused(bytes).stream()
                 .filter(holder -> types.contains(holder.type()))
                 .findFirst()
-                .map(holder -> "the budget of " + shard.name() + " for failures and keys (MUSTER-0988 '" + holder.type()
+                .map(holder -> "the budget of " + shard.name() + " for failures and keys ("
+                        + ServiceCodes.BUDGET_USED_UP + " '" + holder.type()
                         + "' holds " + holder.failures() + " bytes of failures and " + holder.receipts()
                         + " bytes of keys: "
                         + (holder.failures() > holder.receipts()
@@ -107,7 +111,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
         try {
             client.checkRoom(shard, bytes);
         } catch (OverloadedException full) {
-            if (!client.hasLevel(shard, 4)
+            if (!client.hasLevel(shard, Levels.EVICTION)
                     && client.read(shard, Consistency.LOCAL, JournalQueries.DROPPABLE, true) != null) {
                 client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
             }

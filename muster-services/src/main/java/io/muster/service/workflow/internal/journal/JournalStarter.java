@@ -6,7 +6,9 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
@@ -158,9 +160,9 @@ final class JournalStarter {
      */
     private StoredStart forShard(ShardId shard, StoredStart start) {
         if (start.keyWindow() > start.retention()) {
-            client.requireLevel(shard, 4, "a keyWindow beyond the retention");
+            client.requireLevel(shard, Levels.EVICTION, "a keyWindow beyond the retention");
         }
-        return start.keyWindow() == 0 || client.hasLevel(shard, 4) ? start : start.withKeyWindow(0);
+        return start.keyWindow() == 0 || client.hasLevel(shard, Levels.EVICTION) ? start : start.withKeyWindow(0);
     }
 
     private JournalCommand.@Nullable Launch launch(StoredStart start, WorkflowEngine.@Nullable Message signal) {
@@ -173,7 +175,8 @@ final class JournalStarter {
         ShardId shard = engine.shard(key);
         checkRoom(start, key.key());
         // The context must not fail a start, so it is left out while an older member would drop it.
-        boolean level2 = launch.context().isEmpty() ? client.level(shard) >= 2 : client.awaitLevel2(shard);
+        boolean level2 =
+                launch.context().isEmpty() ? client.level(shard) >= Levels.JOBS_AND_RETRIES : client.awaitLevel2(shard);
         boolean absent = !level2 && client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
         String once = launch.idempotencyKey();
         JournalReply reply = engine.call(
@@ -235,7 +238,7 @@ final class JournalStarter {
 
     private static ServiceException partlyStarted(String reason) {
         return new ServiceException(
-                "MUSTER-0918",
+                ServiceCodes.BULK_START_UNFINISHED,
                 ServiceException.Reason.UNKNOWN,
                 "only some of the jobs or workflows may exist; repeat the call if they have keys. The cause is: "
                         + reason);

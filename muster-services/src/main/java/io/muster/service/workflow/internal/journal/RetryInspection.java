@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RetryStep;
@@ -82,15 +83,16 @@ final class RetryInspection {
             return this;
         }
         if (needsLevel4(copy.execution(), plan)) {
-            client.requireLevel(engine.shard(root), 4, "a retry that repeats no effect of " + root);
-        } else if (!client.awaitLevel(engine.shard(root), 4)) {
+            client.requireLevel(engine.shard(root), Levels.EVICTION, "a retry that repeats no effect of " + root);
+        } else if (!client.awaitLevel(engine.shard(root), Levels.EVICTION)) {
             explanations.clear();
         }
         add(root, plan, true);
         while (!children.isEmpty()) {
             addChild(children.removeFirst());
         }
-        explanations.forEach(each -> client.requireLevel(engine.shard(each.key()), 4, "the retry of " + each.key()));
+        explanations.forEach(
+                each -> client.requireLevel(engine.shard(each.key()), Levels.EVICTION, "the retry of " + each.key()));
         return this;
     }
 
@@ -133,7 +135,7 @@ final class RetryInspection {
     }
 
     private void addChild(RunKey key) {
-        client.requireLevel(engine.shard(key), 4, "the retry of the child " + key);
+        client.requireLevel(engine.shard(key), Levels.EVICTION, "the retry of the child " + key);
         JournalTables.Copy copy = read(key);
         if (copy != null && copy.execution().state() == WorkflowState.COMPLETED) {
             return;

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal.journal;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.codes.ServiceCodes;
 import io.muster.release.OpenWork;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class Verifier {
     private static final Duration AGAIN = Duration.ofSeconds(5);
     private static final Duration FIRST_LOOK = Duration.ofMillis(100);
-    private static final String PENDING = "MUSTER-0889 the open workflows have not been verified yet";
+    private static final String PENDING = ServiceCodes.NOT_VERIFIED + " the open workflows have not been verified yet";
 
     private final JournalEngine engine;
     private final PartClient<JournalState, ?, ?> client;
@@ -108,7 +109,7 @@ public final class Verifier {
         admitted.addAll(clean);
         String text = first.isEmpty()
                 ? null
-                : "MUSTER-0889 this node cannot replay workflow "
+                : ServiceCodes.NOT_VERIFIED + " this node cannot replay workflow "
                         + first.getFirst().type() + "/"
                         + first.getFirst().key() + ": " + first.getFirst().difference()
                         + ". Deploy code that matches, or terminate the execution";

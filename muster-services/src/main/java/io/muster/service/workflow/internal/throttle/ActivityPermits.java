@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.throttle;
 
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
@@ -248,7 +249,7 @@ public final class ActivityPermits {
         }
         int kept = abandoned - abandonedMax();
         return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")"
-                + (kept > 0 ? "; abandoned threads hold " + kept + ", see MUSTER-0905" : "");
+                + (kept > 0 ? "; abandoned threads hold " + kept + ", see " + ServiceCodes.THREAD_ABANDONED : "");
     }
 
     /** Returns how many abandoned threads still run. */

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.replay;
 
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.CancelledException;
 import io.muster.service.workflow.HistoryEntry;
@@ -202,7 +203,7 @@ public abstract class ReplaySteps implements Steps {
         }
         replaying &= row != null || slot < length();
         if (shieldedAt >= 0 && undone.madeStep()) {
-            compensating(undone.report(shieldedAt, level() >= 4));
+            compensating(undone.report(shieldedAt, level() >= Levels.EVICTION));
         } else if (shieldedAt < 0 && (kind == HistoryEntry.Kind.ACTIVITY || kind == HistoryEntry.Kind.CHILD)) {
             observations.started(slot);
             undone.started(slot);
@@ -286,7 +287,7 @@ public abstract class ReplaySteps implements Steps {
     }
 
     private void requireQueues(String queue) {
-        if (!queue.isEmpty() && level() < 2) {
+        if (!queue.isEmpty() && level() < Levels.JOBS_AND_RETRIES) {
             throw stall("command level 2 for the queue '" + queue + "'");
         }
     }
@@ -363,7 +364,7 @@ public abstract class ReplaySteps implements Steps {
 
     @Override
     public final void threw(int slot) {
-        retryPoint = observations.retryPoint(slot, next, level() >= 4);
+        retryPoint = observations.retryPoint(slot, next, level() >= Levels.EVICTION);
     }
 
     /** Returns what a retry must know, if the code has thrown. */
@@ -398,7 +399,8 @@ public abstract class ReplaySteps implements Steps {
             int slot = schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, left, true);
             Slot row = observe(slot);
             // With a later step in the journal, the code has already acted on the value.
-            boolean undecided = row.phase() == Slot.Phase.OK && slot == length() - 1 && level() >= 2;
+            boolean undecided =
+                    row.phase() == Slot.Phase.OK && slot == length() - 1 && level() >= Levels.JOBS_AND_RETRIES;
             String reason = undecided ? mismatch.apply(row.value()) : null;
             if (reason != null) {
                 setAside(slot, name, reason);
@@ -433,14 +435,14 @@ public abstract class ReplaySteps implements Steps {
     public final void shield() {
         check();
         Execution.Cut cut = execution().cut();
-        if (retryPoint == null && level() >= 4) {
+        if (retryPoint == null && level() >= Levels.EVICTION) {
             retryPoint = observations.pointOfCancellation(next);
         }
         if (cut != null) {
             next = cut.slot() + 1;
         }
         shieldedAt = next;
-        compensating(undone.report(shieldedAt, level() >= 4));
+        compensating(undone.report(shieldedAt, level() >= Levels.EVICTION));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.workflow.internal.Payloads;
@@ -82,7 +83,7 @@ public final class Attachments {
             Annex annex,
             List<Request> requests,
             List<JournalTables.Signal> unread,
-            @Added(level = 4) @Nullable ForRetry storedForRetry) {
+            @Added(level = Levels.EVICTION) @Nullable ForRetry storedForRetry) {
         static final Kept NONE = new Kept(Annex.NONE, List.of(), List.of(), null);
 
         ForRetry forRetry() {

@@ -7,6 +7,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.workflow.WorkflowState;
@@ -59,9 +60,12 @@ public final class ClosedRuns extends Rows {
             long expires,
             boolean journal,
             Bytes body,
-            @Added(level = 2) @Nullable Listing listing,
-            @Added(level = 4) @Nullable Terms terms,
-            @Added(level = 4) int slimSize) {}
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Listing listing,
+
+            @Added(level = Levels.EVICTION) @Nullable Terms terms,
+            @Added(level = Levels.EVICTION) int slimSize) {}
 
     /** What searches need of an execution, so that loading a snapshot decodes no body. */
     record Listing(long started, SortedMap<String, String> attributes) {}
@@ -149,7 +153,11 @@ public final class ClosedRuns extends Rows {
 
     /** Adds an execution in the form of a command level. */
     void add(RunKey key, JournalTables.Copy copy, int level) {
-        add(key, copy, level >= 2, level >= 4 ? Terms.of(key, copy.execution(), false) : null);
+        add(
+                key,
+                copy,
+                level >= Levels.JOBS_AND_RETRIES,
+                level >= Levels.EVICTION ? Terms.of(key, copy.execution(), false) : null);
     }
 
     /** Gives an execution another body and other terms. */

@@ -4,6 +4,7 @@ import io.muster.ClusterStatus;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.spi.BlobStore;
@@ -52,7 +53,7 @@ public final class ClosedStore {
             }
         }
         throw new ServiceException(
-                "MUSTER-0890",
+                ServiceCodes.ENGINE_MISSING,
                 ServiceException.Reason.MISUSE,
                 "muster.workflow.store is " + name + ", but its module is not on the class path: add the dependency"
                         + " io.muster:muster-" + name);

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal.state;
 
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.FinishedWork;
 import io.muster.service.sharding.internal.ShardUsage;
 import java.util.ArrayList;
@@ -153,8 +154,9 @@ final class Eviction implements FinishedWork {
                 break;
             }
             Terms terms = first.lane().terms();
-            JournalTables.Copy copy =
-                    level >= 5 && (terms == null || terms.prolonged() != null) ? closed.copy(first) : null;
+            JournalTables.Copy copy = level >= Levels.KEPT_FAILURES && (terms == null || terms.prolonged() != null)
+                    ? closed.copy(first)
+                    : null;
             Terms longer = copy == null ? null : terms(first, copy.execution()).prolonged();
             if (copy != null && longer != null) {
                 closed.replace(first, copy, longer);

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.queue.internal.Admission;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
@@ -47,13 +48,13 @@ public record Execution(
         String failure,
         int retry,
         Bytes result,
-        @Added(level = 2) long details,
-        @Added(level = 2) boolean compensating,
-        @Added(level = 2) @Nullable Cut cut,
-        @Added(level = 2) @Nullable Fault fault,
-        @Added(level = 2) @Nullable Bytes firstInput,
-        @Added(level = 2) int lastWait,
-        @Added(level = 2) @Nullable Extras storedExtras) {
+        @Added(level = Levels.JOBS_AND_RETRIES) long details,
+        @Added(level = Levels.JOBS_AND_RETRIES) boolean compensating,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Cut cut,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Fault fault,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Bytes firstInput,
+        @Added(level = Levels.JOBS_AND_RETRIES) int lastWait,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Extras storedExtras) {
     /** How far a cancellation has come. */
     public enum Cancel {
         NONE,

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.queue.internal.Admission;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -30,8 +31,8 @@ public record Extras(
         SortedMap<Integer, Integer> earlierRounds,
         @Nullable Compensations compensations,
         @Nullable RetryPoint retryPoint,
-        @Added(level = 4) @Nullable Tail tail,
-        @Added(level = 4) boolean awaitsTurn) {
+        @Added(level = Levels.EVICTION) @Nullable Tail tail,
+        @Added(level = Levels.EVICTION) boolean awaitsTurn) {
     /** Stands for the absence of extras, and is not stored. */
     static final Extras NONE = of(Given.NONE, 0);
 
@@ -50,8 +51,12 @@ public record Extras(
             SortedMap<String, String> context,
             long deadline,
             String firstSignalKey,
-            @Added(level = 2) @Nullable Admission admission,
-            @Added(level = 2) @Nullable ScheduleRef schedule) {
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Admission admission,
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            ScheduleRef schedule) {
         static final Given NONE =
                 new Given(Collections.emptySortedMap(), Collections.emptySortedMap(), 0, "", null, null);
 
@@ -86,8 +91,8 @@ public record Extras(
     public record Compensations(
             int firstSlot,
             int undoneFrom,
-            @Added(level = 4) @Nullable Bytes undone,
-            @Added(level = 4) int registered) {
+            @Added(level = Levels.EVICTION) @Nullable Bytes undone,
+            @Added(level = Levels.EVICTION) int registered) {
         /** Returns the steps that were undone, or null if only the first is known. */
         @Nullable
         BitSet undoneSlots() {
@@ -122,7 +127,7 @@ public record Extras(
             int failedSlot,
             int calls,
             List<Seen> seen,
-            @Added(level = 4) @Nullable Bytes packed) {
+            @Added(level = Levels.EVICTION) @Nullable Bytes packed) {
         /** The most failures that {@code seen} has. */
         public static final int LISTED_MAX = 500;
 

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.queue.internal.Admission;
 import io.muster.service.queue.internal.Claim;
@@ -26,7 +27,9 @@ public sealed interface JournalCommand {
             Origin.Spec spec,
             long inputHash,
             Origin.@Nullable Parent parent,
-            @Added(level = 2) @Nullable Launch launch)
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Launch launch)
             implements JournalCommand {
         /** Creates a start without options. */
         public Start(RunKey key, Origin.Spec spec, long inputHash, Origin.@Nullable Parent parent) {
@@ -61,7 +64,7 @@ public sealed interface JournalCommand {
             long timeLimit,
             StartOptions.IfClosed ifClosed,
             JournalTables.@Nullable Signal signal,
-            @Added(level = 2) long notBefore) {
+            @Added(level = Levels.JOBS_AND_RETRIES) long notBefore) {
         private static final Launch PLAIN = of(Extras.Given.NONE);
 
         /** Returns the options of a start that only passes something on to its execution. */
@@ -100,56 +103,56 @@ public sealed interface JournalCommand {
     }
 
     /** Starts many executions. The reply has the outcome of each. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record StartAll(List<Start> starts) implements JournalCommand {}
 
     /** Brings permits from the home shard of a queue. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Granted(int home, List<Grant> grants) implements JournalCommand {}
 
     /** Reports that the holder of a rated permit has begun. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Begun(TicketId ticket) implements JournalCommand {}
 
     /** Adds a signal whose sender waits for an answer, once for each id. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Request(RunKey key, String id, String name, Bytes value) implements JournalCommand {}
 
     /** Continues a failed or parked execution from a position, or from its failed step if that is -1. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Retry(RunKey key, int slot) implements JournalCommand {}
 
     /** Like a retry from a position, but all steps from there on get new keys. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record RetryAnew(RunKey key, int slot) implements JournalCommand {}
 
     /** Adds what a retry must know to an execution that closed below command level 4, unless it has changed since. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record Explain(RunKey key, long updated, Extras.Compensations compensations, Extras.@Nullable RetryPoint retryPoint)
             implements JournalCommand {}
 
     /** Lets a child that has not completed continue for its retried parent. It answers with its end. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record ContinueChild(RunKey key, Origin.Parent parent, Bytes input, long inputHash) implements JournalCommand {}
 
     /** Lets a reopened occurrence run in one round. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record Turn(RunKey key, int round, ScheduleRef schedule) implements JournalCommand {}
 
     /** Cancels an execution, unless it has had a cancellation and is not parked. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record CancelOnce(RunKey key) implements JournalCommand {}
 
     /** Runs an execution again from the top, with another version unless that is 0. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Restart(RunKey key, int version) implements JournalCommand {}
 
     /** Deletes a closed execution. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Delete(RunKey key) implements JournalCommand {}
 
     /** Reports fields that no node may show. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Mask(List<String> fields) implements JournalCommand {}
 
     /** Adds a signal. */
@@ -176,13 +179,16 @@ public sealed interface JournalCommand {
             int slot,
             Bytes result,
             @Nullable Fault fault,
-            @Added(level = 2) @Nullable Child child) implements JournalCommand {}
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Child child)
+            implements JournalCommand {}
 
     /** Identifies a child to its parent, whose position may hold another step after a recovery. */
     record Child(String type, long inputHash, int round) {}
 
     /** Asks for a child after a recovery. It answers with its end, at once if it is closed or lost. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record FindChild(RunKey key, Origin.Parent parent, long inputHash, boolean cancelled) implements JournalCommand {}
 
     /** A command of the leader that replays a run. It carries the status text if that has changed. */
@@ -190,9 +196,12 @@ public sealed interface JournalCommand {
             long serial,
             @Nullable String status,
             Progress progress,
-            @Added(level = 2) boolean compensating,
-            @Added(level = 2) @Nullable Remarks remarks,
-            @Added(level = 3) @Nullable PureSteps before)
+            @Added(level = Levels.JOBS_AND_RETRIES) boolean compensating,
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Remarks remarks,
+
+            @Added(level = Levels.PURE_STEPS) @Nullable PureSteps before)
             implements JournalCommand {
         /** Creates a command without pure steps. */
         public Advance(
@@ -260,8 +269,12 @@ public sealed interface JournalCommand {
             Bytes result,
             @Nullable Fault fault,
             long retryAfter,
-            @Added(level = 2) @Nullable RecordedArguments arguments,
-            @Added(level = 2) @Nullable Timing timing)
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            RecordedArguments arguments,
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Timing timing)
             implements Progress {
         /** Creates an outcome without its timing. */
         public Attempted(
@@ -283,7 +296,7 @@ public sealed interface JournalCommand {
     }
 
     /** Lets the next attempt at an activity wait for a permit of a queue. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Enqueue(int slot, String name, String queue, RecordedArguments arguments) implements Progress {
         @Override
         public Progress withoutDetails() {
@@ -292,7 +305,7 @@ public sealed interface JournalCommand {
     }
 
     /** Makes a step that a retry has taken out again. {@code input} is that of a child, or empty. */
-    @Added(level = 4)
+    @Added(level = Levels.EVICTION)
     record Repeat(int slot, FormerSteps.Id former, RecordedArguments arguments, Bytes input) implements Progress {
         @Override
         public Progress withoutDetails() {
@@ -301,19 +314,19 @@ public sealed interface JournalCommand {
     }
 
     /** Gives up the permits of activities that this leader cannot run. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record LeaveQueues() implements Progress {}
 
     /** Ends a timer or the retries of an activity, or asks a child to cancel. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Withdraw(int slot) implements Progress {}
 
     /** Fails a wait whose signal has another type than the code expects. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record SetAside(int slot, String reason) implements Progress {}
 
     /** Gives up the open steps of a cancelled run whose code has stopped before the call number {@code from}. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record CancelParked(int from) implements Progress {}
 
     /** Adds a timer, a wait for a signal or for any step, or a cancellation; {@code limit} is -1 for none. */
@@ -330,8 +343,12 @@ public sealed interface JournalCommand {
             int slot,
             String type,
             Origin.Spec spec,
-            @Added(level = 2) @Nullable RecordedArguments arguments,
-            @Added(level = 2) @Nullable String queue)
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            RecordedArguments arguments,
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            String queue)
             implements Progress {
         @Override
         public Progress withoutDetails() {
@@ -346,14 +363,16 @@ public sealed interface JournalCommand {
     record Note(String stall) implements Progress {}
 
     /** Like a note, for an attempt that has not begun. It does not show that the run leaves its JVM alive. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Queued(String stall) implements Progress {}
 
     /** Parks the run; {@code retry} is the step that a resumption tries again, or -1. */
     record Park(
             String reason,
             int retry,
-            @Added(level = 2) @Nullable Fault fault) implements Progress {
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Fault fault) implements Progress {
         @Override
         public Progress withoutDetails() {
             return new Park(reason, retry, null);
@@ -361,15 +380,15 @@ public sealed interface JournalCommand {
     }
 
     /** Stores the progress of a running attempt. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Heartbeat(int slot, String name, int attempt, Bytes value, Timing timing) implements Progress {}
 
     /** Answers a request, unless it has an answer. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Answer(String request, WorkflowEngine.Answer answer) implements Progress {}
 
     /** Changes nothing, and only carries the status and the remarks. */
-    @Added(level = 2)
+    @Added(level = Levels.JOBS_AND_RETRIES)
     record Unchanged() implements Progress {}
 
     /** Closes the execution. */
@@ -377,7 +396,10 @@ public sealed interface JournalCommand {
             WorkflowState state,
             Bytes result,
             String failure,
-            @Added(level = 2) @Nullable Fault fault) implements Progress {
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            Fault fault)
+            implements Progress {
         @Override
         public Progress withoutDetails() {
             return new End(state, result, failure, null);

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.ShardQuery;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowInfo;
@@ -38,7 +39,7 @@ public final class JournalQueries {
     public record SignalTo(
             RunKey key,
             String name,
-            @Added(level = 4) @Nullable String idempotencyKey) {}
+            @Added(level = Levels.EVICTION) @Nullable String idempotencyKey) {}
 
     /**
      * What decides whether a signal has room.
@@ -49,7 +50,9 @@ public final class JournalQueries {
             UUID runId,
             boolean bounded,
             int unread,
-            @Added(level = 2) @Nullable String firstSignalKey) {}
+
+            @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
+            String firstSignalKey) {}
 
     /** Asks whether a search selects a run. */
     public record Candidate(long serial, WorkflowSearch search) {}

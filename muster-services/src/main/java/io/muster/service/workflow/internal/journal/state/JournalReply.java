@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.StartOutcome;
 import java.util.List;
 import java.util.UUID;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 public record JournalReply(
         Status status,
         @Nullable UUID runId,
-        @Added(level = 2) boolean created,
-        @Added(level = 2) @Nullable String reason,
-        @Added(level = 2) @Nullable Bytes outcomes) {
+        @Added(level = Levels.JOBS_AND_RETRIES) boolean created,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable String reason,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Bytes outcomes) {
     static final JournalReply OK = of(Status.OK);
     static final JournalReply UNKNOWN = of(Status.UNKNOWN);
     static final JournalReply CLOSED = of(Status.CLOSED);

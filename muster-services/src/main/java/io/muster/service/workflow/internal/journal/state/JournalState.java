@@ -1,6 +1,8 @@
 package io.muster.service.workflow.internal.journal.state;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Timers;
 import io.muster.service.queue.internal.Grant;
 import io.muster.service.queue.internal.TicketTable;
@@ -121,7 +123,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                         tables.attachments.addSensitive(mask.fields());
                         yield JournalReply.OK;
                     }
-                    case JournalCommand.Trim trim -> trim(context.level() < 4 ? trim.bytes() : 0);
+                    case JournalCommand.Trim trim -> trim(context.level() < Levels.EVICTION ? trim.bytes() : 0);
                     case JournalCommand.Allow allow -> {
                         tables.allowance.set(allow.bytes());
                         yield JournalReply.OK;
@@ -129,7 +131,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 };
         // From command level 4 on, the shard evicts after the commands of all parts.
         for (int i = 0;
-                context.level() < 4 && i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full();
+                context.level() < Levels.EVICTION && i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full();
                 i++) {
             tables.closed.dropJournal();
         }
@@ -209,7 +211,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         if (plan.resumes()) {
             return edit(key, context, RunEdit::resume);
         }
-        if (context.level() >= 4 && plan.keepsTooMuch()) {
+        if (context.level() >= Levels.EVICTION && plan.keepsTooMuch()) {
             return JournalReply.refused(TOO_MANY_FORMER_STEPS);
         }
         RunEdit run = reopen(key, copy, context);
@@ -298,7 +300,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     private JournalReply start(JournalCommand.Start start, PartContext<JournalCommand> context) {
-        if (context.level() >= 5) {
+        if (context.level() >= Levels.KEPT_FAILURES) {
             eviction.release(start, context.entry().time().toEpochMilli());
         }
         TakenKey taken = TakenKey.find(tables, start);
@@ -307,7 +309,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         }
         Origin.Parent parent = start.parent();
         if (parent != null) {
-            if (context.level() >= 2 && taken.owner().isChild(start.key(), start.inputHash())) {
+            if (context.level() >= Levels.JOBS_AND_RETRIES && taken.owner().isChild(start.key(), start.inputHash())) {
                 // A recovery has rewound the parent.
                 return findChild(new JournalCommand.FindChild(start.key(), parent, start.inputHash(), false), context);
             }
@@ -354,7 +356,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
             context.wakeWorker(new Notice.Ready(origin.serial()));
         }
         context.wakeWorker(new Notice.Started(start.key().type()));
-        return new JournalReply(JournalReply.Status.OK, runId, context.level() >= 2, null);
+        return new JournalReply(JournalReply.Status.OK, runId, context.level() >= Levels.JOBS_AND_RETRIES, null);
     }
 
     private static void fail(Origin.Parent parent, String reason, PartContext<JournalCommand> context) {
@@ -369,7 +371,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
             String lost = tables.receipts.find(find.key()) == null
                     ? "a recovery of the cluster has lost workflow "
                     : "a full shard has evicted the result of workflow ";
-            fail(find.parent(), "MUSTER-0899 " + lost + find.key(), context);
+            fail(find.parent(), ServiceCodes.CHILD_LOST + " " + lost + find.key(), context);
         } else if (child.state().closed()) {
             context.send(find.parent().shard(), child.endFor(find.parent(), find.key(), true));
         } else {

@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal.journal.state;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
 import io.muster.service.queue.internal.TicketTable;
@@ -93,7 +94,7 @@ public final class JournalTables {
     public record Copy(
             Execution execution,
             Map<Integer, Slot> slots,
-            @Added(level = 2) Attachments.@Nullable Kept attached) {
+            @Added(level = Levels.JOBS_AND_RETRIES) Attachments.@Nullable Kept attached) {
         /** Returns this copy with what a replay has found out about it. */
         public Copy explained(JournalCommand.Explain by) {
             return new Copy(
@@ -241,9 +242,10 @@ public final class JournalTables {
 
     /** Moves an execution that has ended, with its journal, to the closed ones. */
     void close(RunKey key, Execution run, List<Signal> unread, int level) {
-        Copy copy = withJournal(run, level >= 2 ? attachments.kept(key, run.serial(), unread) : null);
+        Copy copy =
+                withJournal(run, level >= Levels.JOBS_AND_RETRIES ? attachments.kept(key, run.serial(), unread) : null);
         // A restart before the first step leaves an empty annex, which the copy does not show.
-        if (copy.attached() != null || level >= 4) {
+        if (copy.attached() != null || level >= Levels.EVICTION) {
             attachments.remove(key);
             attachments.removeCheckpoints(run.serial());
         }

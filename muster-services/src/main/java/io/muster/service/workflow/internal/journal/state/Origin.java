@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.internal.Steps;
 import io.muster.service.workflow.internal.StoredStart;
@@ -38,7 +39,7 @@ public record Origin(
             int version,
             long retention,
             Bytes input,
-            @Added(level = 4) long keyWindow) {
+            @Added(level = Levels.EVICTION) long keyWindow) {
         /** Creates a specification whose key is taken for the retention. */
         public Spec(int version, long retention, Bytes input) {
             this(version, retention, input, 0);
@@ -46,7 +47,7 @@ public record Origin(
 
         /** Returns the form that a shard may store. Older nodes drop the window when they read a command. */
         Spec atLevel(int level) {
-            return level >= 4 ? this : new Spec(version, retention, input);
+            return level >= Levels.EVICTION ? this : new Spec(version, retention, input);
         }
 
         /** Returns what a workflow declares, with an input. */
@@ -60,7 +61,7 @@ public record Origin(
             ShardId shard,
             long serial,
             int slot,
-            @Added(level = 2) int round) {}
+            @Added(level = Levels.JOBS_AND_RETRIES) int round) {}
 
     /** Returns the text that the keys of all steps of this run begin with. */
     String runName() {

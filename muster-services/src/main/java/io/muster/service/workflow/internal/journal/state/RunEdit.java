@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
@@ -83,11 +84,11 @@ final class RunEdit {
 
     /** Returns whether the shard has reached command level 2. Earlier entries must be applied as they were. */
     boolean atLevel2() {
-        return context.level() >= 2;
+        return context.level() >= Levels.JOBS_AND_RETRIES;
     }
 
     boolean atLevel4() {
-        return context.level() >= 4;
+        return context.level() >= Levels.EVICTION;
     }
 
     /** Returns the row as it is now. */

@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.WorkflowMonitor;
@@ -106,7 +107,7 @@ record RunEnding(RunEdit run) {
     }
 
     void close(WorkflowState end, Bytes value, String reason) {
-        if (run.context.level() >= 5 && skipsCompensations()) {
+        if (run.context.level() >= Levels.KEPT_FAILURES && skipsCompensations()) {
             run.tables.losses.add(run.key, LossTable.Kind.UNCOMPENSATED, run.now);
         }
         endOpenSteps();

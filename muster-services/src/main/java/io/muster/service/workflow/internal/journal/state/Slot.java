@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
@@ -38,10 +39,10 @@ public record Slot(
         int forgiven,
         long time,
         long token,
-        @Added(level = 2) @Nullable RecordedArguments arguments,
-        @Added(level = 2) long deadline,
-        @Added(level = 2) @Nullable Mark mark,
-        @Added(level = 2) @Nullable StepTrace trace) {
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable RecordedArguments arguments,
+        @Added(level = Levels.JOBS_AND_RETRIES) long deadline,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Mark mark,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable StepTrace trace) {
     /** The type of the fault of a step that the journal had no room for. No exception has such a class name. */
     public static final String JOURNAL_FULL = "journal full";
 

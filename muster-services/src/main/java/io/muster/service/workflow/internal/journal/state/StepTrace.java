@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.internal.Fault;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record StepTrace(
         long started,
-        @Added(level = 2) @Nullable String node,
-        @Added(level = 2) int round,
-        @Added(level = 2) @Nullable Failures earlier,
-        @Added(level = 2) long queued,
-        @Added(level = 4) @Nullable String key,
-        @Added(level = 4) boolean succeededBefore) {
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable String node,
+        @Added(level = Levels.JOBS_AND_RETRIES) int round,
+        @Added(level = Levels.JOBS_AND_RETRIES) @Nullable Failures earlier,
+        @Added(level = Levels.JOBS_AND_RETRIES) long queued,
+        @Added(level = Levels.EVICTION) @Nullable String key,
+        @Added(level = Levels.EVICTION) boolean succeededBefore) {
     private static final int FAILURES_MAX = 9;
 
     record Failures(List<Failure> attempts) {}

@@ -2,9 +2,11 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.Host;
+import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.problems.Causes;
@@ -326,7 +328,8 @@ final class ActivityRun {
             throw new IllegalStateException("the step has committed before");
         });
         return swept.get()
-                ? new SqlSteps.Foreign("MUSTER-0870 this step has committed with other arguments before the retry."
+                ? new SqlSteps.Foreign(ServiceCodes.OTHER_OPERATION_IN_ROW
+                        + " this step has committed with other arguments before the retry."
                         + " That SQL stays in effect, and the step has not run again. To run it, retry"
                         + " the execution anew from this slot")
                 : result;
@@ -357,10 +360,10 @@ final class ActivityRun {
                 SqlOperation.digest(arguments),
                 step.arguments().code(),
                 worker.leader().recovery(),
-                worker.leader().level() < 2
+                worker.leader().level() < Levels.JOBS_AND_RETRIES
                         ? SqlOperation.Mode.UNRECORDED
                         : type.checksArguments() ? SqlOperation.Mode.CHECKED : SqlOperation.Mode.UNCHECKED_INPUT,
-                worker.leader().level() < 4
+                worker.leader().level() < Levels.EVICTION
                         ? null
                         : new StepOwner(
                                 StepOwner.EXECUTION,

@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -95,8 +96,9 @@ public final class JournalWorker implements PartWorker {
             case Notice.Large large ->
                 Driver.LOG.log(
                         Level.WARNING,
-                        "MUSTER-0888 the journal of workflow " + large.key() + " is half full; it is parked at "
-                                + JournalTables.SLOTS_MAX + " steps or 4 MiB. Call continueAsNew");
+                        ServiceCodes.JOURNAL_HALF_FULL + " the journal of workflow " + large.key()
+                                + " is half full; it is parked at " + JournalTables.SLOTS_MAX
+                                + " steps or 4 MiB. Call continueAsNew");
         }
     }
 

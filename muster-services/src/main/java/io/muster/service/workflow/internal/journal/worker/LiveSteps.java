@@ -5,6 +5,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.queue.internal.TicketTable;
@@ -202,7 +203,7 @@ final class LiveSteps extends ReplaySteps {
 
     /** An attempt that runs, or that an earlier leader may have begun, keeps its step open until it has an outcome. */
     private void recordWithdrawals(List<Integer> slots) {
-        if (calls() < length() || level() < 2) {
+        if (calls() < length() || level() < Levels.JOBS_AND_RETRIES) {
             return;
         }
         for (int slot : slots) {
@@ -275,7 +276,7 @@ final class LiveSteps extends ReplaySteps {
         Attachments.Checkpoint checkpoint = latest != null && latest.position() == slot && !latest.checkpointed()
                 ? null
                 : readState(tables -> tables.attachments.checkpoints.find(new Slot.Key(origin.serial(), slot)));
-        boolean pure = row == null && mayRunAhead(slot, queue) && level() >= 3;
+        boolean pure = row == null && mayRunAhead(slot, queue) && level() >= Levels.PURE_STEPS;
         if (writer.beginsCompensations() || (!pure && !writer.held().isEmpty())) {
             write(new JournalCommand.Unchanged());
         }
@@ -357,7 +358,7 @@ final class LiveSteps extends ReplaySteps {
             if (enqueued) {
                 continue;
             }
-            if (level() >= 2) {
+            if (level() >= Levels.JOBS_AND_RETRIES) {
                 notePermitWait();
             }
             boolean idle = execution.state() == WorkflowState.WAITING;
@@ -413,7 +414,8 @@ final class LiveSteps extends ReplaySteps {
         }
         startUnstarted();
         view.due().forEach((slot, row) -> {
-            boolean givenUp = withdrawn.contains(slot) && level() >= 2 && !row.mayHaveBegun(leader.token());
+            boolean givenUp =
+                    withdrawn.contains(slot) && level() >= Levels.JOBS_AND_RETRIES && !row.mayHaveBegun(leader.token());
             if (!running.contains(slot) && !running.refused(slot) && !givenUp) {
                 start(slot, row);
             }

@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal.worker;
 
+import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.workflow.internal.journal.state.LossTable;
 import io.muster.spi.Telemetry;
@@ -38,8 +39,9 @@ final class LossLog {
         Driver.LOG.log(
                 Level.WARNING,
                 failure
-                        ? "MUSTER-0992 dropped the failed " + what + ", which nobody had retried or deleted"
-                        : "MUSTER-0993 cancelled " + what
+                        ? ServiceCodes.FAILURE_DROPPED + " dropped the failed " + what
+                                + ", which nobody had retried or deleted"
+                        : ServiceCodes.COMPENSATIONS_SKIPPED + " cancelled " + what
                                 + " without compensating the steps that the code no longer reaches");
     }
 }

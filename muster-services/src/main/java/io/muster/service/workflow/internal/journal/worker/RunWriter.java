@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.ShardLeader;
 import io.muster.service.workflow.internal.journal.state.Execution;
 import io.muster.service.workflow.internal.journal.state.Extras;
@@ -42,7 +43,7 @@ final class RunWriter {
         this.storedStatus = run.status();
         this.permit = permit;
         this.storedCompensating = run.compensating();
-        this.journalFull = leader.level() >= 2 && run.bytes() >= JournalTables.RESULTS_MAX;
+        this.journalFull = leader.level() >= Levels.JOBS_AND_RETRIES && run.bytes() >= JournalTables.RESULTS_MAX;
     }
 
     void status(String text) {
@@ -64,7 +65,7 @@ final class RunWriter {
      * cancellation after a crash could make that compensation again in another position, with another key.
      */
     boolean beginsCompensations() {
-        return compensations != null && !storedCompensating && leader.level() >= 2;
+        return compensations != null && !storedCompensating && leader.level() >= Levels.JOBS_AND_RETRIES;
     }
 
     void endsAt(Extras.@Nullable RetryPoint point) {
@@ -78,7 +79,7 @@ final class RunWriter {
 
     /** Returns whether a published value waits for an entry. */
     synchronized boolean hasValues() {
-        return !unwritten.isEmpty() && leader.level() >= 2;
+        return !unwritten.isEmpty() && leader.level() >= Levels.JOBS_AND_RETRIES;
     }
 
     /** Only the run's own thread takes values, so that an older one never overtakes a newer one. */
@@ -116,7 +117,7 @@ final class RunWriter {
 
     /** Tries ever smaller forms of a step, until one fits {@code muster.limits.command-size}. */
     private JournalReply send(@Nullable String text, JournalCommand.Progress progress) throws InterruptedException {
-        if (leader.level() >= 2) {
+        if (leader.level() >= Levels.JOBS_AND_RETRIES) {
             worker.reportSensitiveFields();
             SortedMap<String, Bytes> values = takeValues(progress);
             try {
@@ -177,7 +178,7 @@ final class RunWriter {
             SortedMap<String, Bytes> values,
             Extras.@Nullable RetryPoint point) {
         Extras.Compensations undoing = compensations;
-        return leader.level() < 2 || (values.isEmpty() && undoing == null && point == null)
+        return leader.level() < Levels.JOBS_AND_RETRIES || (values.isEmpty() && undoing == null && point == null)
                 ? new JournalCommand.Advance(serial, text, progress)
                 : new JournalCommand.Advance(
                         serial, text, progress, undoing != null, new JournalCommand.Remarks(values, undoing, point));

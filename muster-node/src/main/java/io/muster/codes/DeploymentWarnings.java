@@ -1,0 +1,27 @@
+package io.muster.codes;
+
+/** The codes of problems in an application's classes that deployment only logs. */
+public final class DeploymentWarnings {
+    public static final String ASYNCHRONOUS_WRITE = "MUSTER-1014";
+    public static final String UNORDERED_INTERCEPTOR = "MUSTER-1017";
+    public static final String VOID_READ = "MUSTER-1115";
+    public static final String NON_PUBLIC_WRITE = "MUSTER-1116";
+    public static final String NONDETERMINISM = "MUSTER-1122";
+    public static final String WRITE_NOT_REPLICATED = "MUSTER-1127";
+    public static final String LOCAL_DEPENDENCY = "MUSTER-1128";
+    public static final String DATA_OUTSIDE_STATE = "MUSTER-1129";
+    public static final String ARGUMENT_CHANGED = "MUSTER-1131";
+    public static final String UNCOMMON_EXCEPTION = "MUSTER-1132";
+    public static final String THROW_AFTER_CHANGE = "MUSTER-1133";
+    public static final String EXCEPTION_NOT_WHOLE = "MUSTER-1204";
+    public static final String NOT_ANALYZED = "MUSTER-1415";
+    public static final String EVENT_IN_WRITE = "MUSTER-1601";
+    public static final String ARGUMENT_NOT_SENDABLE = "MUSTER-1605";
+    public static final String APPLY_BATCH_WITHOUT_RESTORE = "MUSTER-1606";
+    public static final String MEMBER_FEATURE_ON_CLIENT = "MUSTER-1608";
+    public static final String QUARKUS_SCHEDULED = "MUSTER-1615";
+    public static final String UNKNOWN_ENTITY_PROPERTY = "MUSTER-1639";
+    public static final String JPA_ENTITY = "MUSTER-1680";
+
+    private DeploymentWarnings() {}
+}

@@ -1,0 +1,41 @@
+package io.muster.service.internal;
+
+/**
+ * Declares each command level above the first. A level is named after its main feature.
+ *
+ * <p>Each kind of group counts its own levels. A group reaches one when all members support it, and only then takes the
+ * commands and follows the rules that the level adds. Entries that were written below a level replay as before.
+ */
+public final class Levels {
+    /** Every group: the state records each recovery from a backup or from one node. */
+    public static final int RECOVERIES = 2;
+
+    /**
+     * Shards: jobs, queues and stored schedules; retries, requests, start options, checkpoints and details of steps;
+     * call contexts, checked SQL steps and the deletion of an entity's state.
+     */
+    public static final int JOBS_AND_RETRIES = 2;
+    /** Shards: pure steps, which run ahead of their commit. */
+    public static final int PURE_STEPS = 3;
+    /** Shards: eviction and key windows; retries that keep idempotency keys; the owners of SQL steps. */
+    public static final int EVICTION = 4;
+    /** Shards: failures that outlast their retention, the list of dropped ones, and packed replies of entities. */
+    public static final int KEPT_FAILURES = 5;
+
+    /** Locks and schedules: rate limiters; changed and removed schedules and singletons. */
+    public static final int RATES_AND_TASKS = 2;
+    /** Locks and schedules: read locks. */
+    public static final int READ_LOCKS = 3;
+    /** Locks and schedules: rate limiters with several periods. */
+    public static final int RATE_PERIODS = 4;
+
+    /** Collections: expiry by the time of the log, and updates that compare a hash. */
+    public static final int EXPIRY_BY_LOG = 2;
+    /** Collections: queues, latches, barriers, ids, bounded maps, restrictions and bulk operations. */
+    public static final int QUEUES_AND_LATCHES = 3;
+
+    /** Topics: events that exceed one command, and positions that name a recovery. */
+    public static final int LARGE_EVENTS = 2;
+
+    private Levels() {}
+}
