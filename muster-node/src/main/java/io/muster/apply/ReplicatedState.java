@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -442,11 +441,6 @@ public final class ReplicatedState {
         return applied;
     }
 
-    /** Returns the highest leader timestamp of all applied entries, or the epoch if there is none. */
-    public Instant logTime() {
-        return Instant.ofEpochMilli(logMillis);
-    }
-
     /** Returns the table of idempotency keys. Any thread may call this method. */
     public IdempotencyKeys keys() {
         return keys;
@@ -482,7 +476,7 @@ public final class ReplicatedState {
         return ran ? handler.lastCommand() : "";
     }
 
-    /** Returns {@link #logTime()} in milliseconds since the epoch. Any thread may call this method. */
+    /** Returns the highest leader timestamp of all applied entries, or 0. Any thread may call this method. */
     public long logMillis() {
         return logMillis;
     }

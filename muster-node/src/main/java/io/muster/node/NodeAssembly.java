@@ -333,8 +333,8 @@ public final class NodeAssembly {
         }
         try {
             NodeMetadataWriter metadata = new NodeMetadataWriter(storage.metadata(), environment);
-            PeerAdmission peerAdmission = new PeerAdmission(config, commands(), metadata, environment);
-            peerAdmission.peerRegistry().useServiceCommands(serviceCommands());
+            PeerAdmission peerAdmission =
+                    new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
             peerAdmission.peerRegistry().serveRecords(requests);
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));

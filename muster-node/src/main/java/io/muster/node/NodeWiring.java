@@ -26,6 +26,7 @@ import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.groups.ShardDirectory;
+import io.muster.node.loop.LoopInbox;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.AddressBook;
 import io.muster.node.peer.KnownMembers;
@@ -138,10 +139,11 @@ final class NodeWiring {
                 new NodeContext(config, storage.cluster(), addresses, transport, peerAdmission, health, shared.metrics);
         NodeSupervisor supervisor = new NodeSupervisor(
                 context, transport, addresses, shared.network.discovery(transport), health, admission, shared.events);
-        NodeLoop loop =
-                new NodeLoop(transport, clock, supervisor, config.limits().queue());
-        RequestRouter router = router(context, loop, metadata);
-        NodeThreads threads = threads(supervisor, loop, storage, context, ids);
+        LoopInbox inbox = LoopInbox.forCalls(config.limits().queue());
+        RequestRouter router = router(context, inbox, metadata);
+        Duties duties = duties(inbox, storage, context, ids);
+        NodeLoop loop = new NodeLoop(transport, clock, supervisor, inbox, router, duties.queues());
+        NodeThreads threads = threads(supervisor, loop, duties);
         StatusView view = new StatusView(context, clock, health, threads);
         BuildsFile builds = new BuildsFile(storage.files(), metadata.current().directoryId());
         NodeAccess access = access(context, loop, storage, supervisor);
@@ -244,15 +246,16 @@ final class NodeWiring {
                 shared.host);
     }
 
-    private RequestRouter router(NodeContext context, NodeLoop loop, NodeMetadataWriter metadata) {
+    private RequestRouter router(NodeContext context, LoopInbox inbox, NodeMetadataWriter metadata) {
         RequestRouter router = new RequestRouter(
                 context,
+                context.failureDetector(),
                 shared.requests,
                 environment,
-                loop.wakeSignal(),
+                inbox.wakeSignal(),
                 metadata.current().incarnation());
         shared.requests.connect(router);
-        loop.route(router);
+
         return router;
     }
 
@@ -296,22 +299,25 @@ final class NodeWiring {
         return new GroupReconciler(factory, table, known, list, storage, application.kinds);
     }
 
-    private NodeThreads threads(
-            NodeSupervisor supervisor,
-            NodeLoop loop,
-            NodeStorage storage,
-            NodeContext context,
-            Map<String, Integer> groups) {
+    /** What the threads beside the event loop run. */
+    private record Duties(
+            LogWriter writer, LogMaintenance maintenance, SnapshotWorker snapshots, ApplierPool appliers) {
+        NodeLoop.Workers queues() {
+            return new NodeLoop.Workers(writer.tasks(), appliers::tasks, snapshots.tasks(), snapshots.chunks());
+        }
+    }
+
+    private Duties duties(LoopInbox inbox, NodeStorage storage, NodeContext context, Map<String, Integer> groups) {
         LogStore log = storage.log();
         MusterConfig.Snapshots snapshotConfig = config.snapshots();
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, shared.metrics);
         LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor);
         LogWriter writer = new LogWriter(
-                log, loop.events(), maintenance.wakeSignal()::wake, health::logSpace, fsync -> shared.metrics
+                log, inbox.events(), maintenance.wakeSignal()::wake, health::logSpace, fsync -> shared.metrics
                         .telemetry()
                         .fsync()
                         .time(environment::nanoTime, fsync));
-        SnapshotEvents snapshotEvents = new SnapshotEvents(loop.events(), loop.requests(), context);
+        SnapshotEvents snapshotEvents = new SnapshotEvents(inbox.events(), inbox.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(),
                 SnapshotWorker.pace(snapshotConfig.throttle()),
@@ -325,12 +331,12 @@ final class NodeWiring {
                     storage.snapshots(),
                     snapshotConfig,
                     snapshotWorker.tasks(),
-                    loop.events(),
+                    inbox.events(),
                     shared.metrics,
                     () -> log.stats().bytes(),
                     applyProgress);
             return new Applier(
-                    loop.events(),
+                    inbox.events(),
                     shared.metrics,
                     application.classLoader,
                     application.container,
@@ -338,17 +344,20 @@ final class NodeWiring {
                     scheduler,
                     applyProgress);
         });
-        loop.serve(writer.tasks(), appliers, snapshotWorker);
+        return new Duties(writer, maintenance, snapshotWorker, appliers);
+    }
+
+    private NodeThreads threads(NodeSupervisor supervisor, NodeLoop loop, Duties duties) {
+        Consumer<Throwable> logFailed = e -> supervisor.fail(NodeHealth.Part.LOG, e);
         return new NodeThreads(
                 environment.worker(loop, loop.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.NODE, e)),
-                environment.worker(writer, writer.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
-                appliers.all().stream()
+                environment.worker(duties.writer, duties.writer.wakeSignal(), logFailed),
+                duties.appliers.all().stream()
                         .map(each -> environment.worker(
                                 each, each.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.APPLIER, e)))
                         .toList(),
-                environment.worker(maintenance, maintenance.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.LOG, e)),
-                environment.worker(
-                        snapshotWorker, snapshotWorker.wakeSignal(), e -> supervisor.fail(NodeHealth.Part.LOG, e)));
+                environment.worker(duties.maintenance, duties.maintenance.wakeSignal(), logFailed),
+                environment.worker(duties.snapshots, duties.snapshots.wakeSignal(), logFailed));
     }
 
     private static List<String> names(KnownMembers knownMembers) {

@@ -149,7 +149,7 @@ class ExactlyOnceTest {
                 limits);
         log.forEach(replica::apply);
         assertEquals(state.digest(), replica.digest());
-        assertEquals(state.logTime(), replica.logTime());
+        assertEquals(state.logMillis(), replica.logMillis());
         assertEquals(Journal.tableBytes(state), Journal.tableBytes(replica));
     }
 

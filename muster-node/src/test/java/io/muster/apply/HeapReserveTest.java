@@ -37,8 +37,7 @@ class HeapReserveTest {
                     STATE.set(0, new Object[] {STATE.getFirst()});
                 }
             };
-            new ApplyGate(EntryId.ZERO, handler, () -> 0, Duration.ofSeconds(30))
-                    .open("g", 1, (group, id, gate) -> () -> {});
+            ApplyGate.open(EntryId.ZERO, handler, () -> 0, Duration.ofSeconds(30), gate -> () -> {});
             CommandId id = new CommandId(1, 1);
             CommandRunner runner = new CommandRunner(handler);
             try {

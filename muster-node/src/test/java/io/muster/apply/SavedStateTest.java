@@ -114,7 +114,7 @@ class SavedStateTest {
                 restored = loaded(bytes, used);
                 restores++;
                 assertEquals(original.digest(), restored.digest());
-                assertEquals(original.logTime(), restored.logTime());
+                assertEquals(original.logMillis(), restored.logMillis());
                 assertEquals(original.applied(), restored.applied());
             }
         }

@@ -169,11 +169,11 @@ class SessionsTest {
         journal.open(7);
         journal.now -= 1000 * MINUTE;
         journal.write(7, 1, "a");
-        assertEquals(1_000_000, journal.state.logTime().toEpochMilli());
+        assertEquals(1_000_000, journal.state.logMillis());
         assertEquals(1_000_000, journal.contexts.get(0).time().toEpochMilli());
         journal.now += 2000 * MINUTE;
         journal.write(7, 2, "b");
-        assertEquals(journal.now, journal.state.logTime().toEpochMilli());
+        assertEquals(journal.now, journal.state.logMillis());
     }
 
     @Test

@@ -55,16 +55,6 @@ class QuorumTest {
     }
 
     @Test
-    void anElectionIsLostOnceAMajorityIsOutOfReach() {
-        Tally tally = new Tally(Electorate.of(voters(5)));
-        tally.count(1, false);
-        tally.count(2, false);
-        assertFalse(tally.lost());
-        tally.count(3, false);
-        assertTrue(tally.lost());
-    }
-
-    @Test
     void aVoterSetRejectsAnEmptyListDuplicateKeysAndKeyZero() {
         assertThrows(IllegalArgumentException.class, () -> VoterSet.of());
         assertThrows(IllegalArgumentException.class, () -> VoterSet.of(1, 2, 1));

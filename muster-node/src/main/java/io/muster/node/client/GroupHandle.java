@@ -74,16 +74,24 @@ public final class GroupHandle implements Group {
     private final GroupLifetime lifetime;
     private final Supplier<UUID> cluster;
     private final Supplier<ClusterStatus> status;
-    private BooleanSupplier local = () -> true;
+    private final BooleanSupplier local;
+
+    /**
+     * What a handle uses of the group's replica on this node.
+     *
+     * @param batch the proposals that the event loop has not taken yet
+     * @param holds whether this node holds a replica
+     * @param status the status of the group
+     */
+    public record LocalReplica(OpenBatch batch, BooleanSupplier holds, Supplier<ClusterStatus> status) {}
 
     public GroupHandle(
             GroupContext groupContext,
             CommandHandler handler,
             CallLimiter admission,
             Mailbox<LoopRequest> requests,
-            OpenBatch batch,
             GroupReads reads,
-            Supplier<ClusterStatus> status) {
+            LocalReplica replica) {
         this.id = groupContext.id();
         this.name = groupContext.name();
         this.config = groupContext.node().config();
@@ -92,14 +100,15 @@ public final class GroupHandle implements Group {
         this.sessions = groupContext.sessions();
         this.admission = admission;
         this.requests = requests;
-        this.batch = batch;
+        this.batch = replica.batch;
+        this.local = replica.holds;
 
         this.metrics = groupContext.node().metrics();
         this.environment = groupContext.environment();
         this.reads = reads;
         this.lifetime = groupContext.lifetime();
         this.cluster = () -> clusterOf(groupContext);
-        this.status = status;
+        this.status = replica.status;
     }
 
     /**
@@ -461,14 +470,6 @@ public final class GroupHandle implements Group {
     @Override
     public ClusterStatus status() {
         return status.get();
-    }
-
-    /**
-     * Sets the check by which {@link #isLocal} tells whether this node holds a replica of the group. Must be called
-     * before other threads can use this handle.
-     */
-    public void localWhile(BooleanSupplier holds) {
-        local = holds;
     }
 
     @Override

@@ -110,11 +110,8 @@ public record GroupFactory(
                 host.serviceTime());
         GroupDriver driver = new GroupDriver(groupContext, loop);
         made.set(driver);
-        if (config().client()) {
-            driver.placement().neverHere();
-        } else if (id > 0 && GroupIds.isPlaced(name, config())) {
+        if (!config().client() && driver.placement().placed()) {
             state.rememberInitial();
-            driver.placement().enable();
         }
         restore(id, state, restored.snapshot());
         GroupReads reads = new GroupReads(groupContext, driver.readLeases(), admission, loop.requests(), () -> {
@@ -125,15 +122,14 @@ public record GroupFactory(
                     ? gone
                     : health.localReadRefusal(driver.snapshot().recovered());
         });
-        GroupHandle handle =
-                new GroupHandle(groupContext, handler, admission, loop.requests(), driver.proposals(), reads, () -> {
-                    GroupException gone = lifetime.gone(null);
-                    if (gone != null) {
-                        throw gone;
-                    }
-                    return view.status(name, driver.snapshot(), state, environment.nanoTime());
-                });
-        handle.localWhile(driver.placement()::holds);
+        var replica = new GroupHandle.LocalReplica(driver.proposals(), driver.placement()::holds, () -> {
+            GroupException gone = lifetime.gone(null);
+            if (gone != null) {
+                throw gone;
+            }
+            return view.status(name, driver.snapshot(), state, environment.nanoTime());
+        });
+        GroupHandle handle = new GroupHandle(groupContext, handler, admission, loop.requests(), reads, replica);
         waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
     }
@@ -151,14 +147,13 @@ public record GroupFactory(
         handler.opened(stored.index(), stored.term());
         if (!name.startsWith("muster-")
                 && (ApplicationBuild.of(handler) != null || ApplicationCode.of(handler) != null)) {
-            ApplyGate gate = new ApplyGate(
+            state.guardWith(ApplyGate.open(
                     stored,
                     handler,
                     environment::nanoTime,
                     config().get(RuntimeKeys.APPLY_TIMEOUT)
-                            .orElse(config().health().stuckAfter()));
-            gate.open(name, id, recovery);
-            state.guardWith(gate);
+                            .orElse(config().health().stuckAfter()),
+                    gate -> recovery.open(name, id, gate)));
         }
     }
 

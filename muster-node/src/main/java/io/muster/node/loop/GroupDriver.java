@@ -133,6 +133,7 @@ public final class GroupDriver {
         this.leadership = new LeadershipTracker(groupContext, coordinator.placement());
         this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, answers);
         open(groupContext.restored());
+        placement.start();
     }
 
     private void open(Restored restored) {

@@ -13,8 +13,6 @@ import io.muster.node.call.WriteCall;
 import io.muster.node.env.TickClock;
 import io.muster.node.request.RequestRouter;
 import io.muster.node.snapshots.SnapshotTask;
-import io.muster.node.snapshots.SnapshotWorker;
-import io.muster.node.state.ApplierPool;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.storage.LogTask;
 import io.muster.raft.Input;
@@ -29,6 +27,7 @@ import io.muster.wire.Hello;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
-    private static final int EVENTS = 1 << 20;
-    private static final int RUNS = 64;
+
     private static final int HELD_MAX = 1 << 12;
 
     /**
@@ -107,11 +105,20 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         MusterException closing(@Nullable CommandId id);
     }
 
+    /** The queues through which the loop hands tasks to the log thread, the appliers and the snapshot thread. */
+    public record Workers(
+            Mailbox<LogTask> log,
+            IntFunction<Mailbox<ApplyTask>> appliers,
+            Mailbox<SnapshotTask> snapshots,
+            Mailbox<SnapshotTask.Arrived> chunks) {}
+
     private final Transport transport;
     private final TickClock clock;
     private final Supervisor supervisor;
-    private final WakeSignal wakeSignal = new WakeSignal();
-    private final Mailbox<LoopEvent> events = new Mailbox<>(LoopEvent.class, EVENTS, wakeSignal);
+    private final RequestRouter router;
+    private final Workers workers;
+    private final WakeSignal wakeSignal;
+    private final Mailbox<LoopEvent> events;
     private final Mailbox<LoopRequest> requests;
     private final GroupScheduler groups = new GroupScheduler();
     // The event handler, cached to avoid an allocation in each iteration.
@@ -122,40 +129,27 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     // identity on disk.
     private List<Arrival> held = new ArrayList<>();
     private List<Write> writeBatch = new ArrayList<>();
-    private Mailbox<LogTask> log;
-    private ApplierPool appliers = ApplierPool.NONE;
-    private Mailbox<SnapshotTask> snapshotWorker;
-    private Mailbox<SnapshotTask.Arrived> chunks;
-    private @Nullable RequestRouter router;
+
     private long tick;
     private long now;
     private long term;
 
-    public NodeLoop(Transport transport, TickClock clock, Supervisor supervisor, int calls) {
+    public NodeLoop(
+            Transport transport,
+            TickClock clock,
+            Supervisor supervisor,
+            LoopInbox inbox,
+            RequestRouter router,
+            Workers workers) {
         this.transport = transport;
         this.clock = clock;
         this.supervisor = supervisor;
-        this.requests = new Mailbox<>(LoopRequest.class, 2 * calls + RUNS, wakeSignal);
-        this.log = new Mailbox<>(LogTask.class, 1, wakeSignal);
-        this.snapshotWorker = new Mailbox<>(SnapshotTask.class, 1, wakeSignal);
-        this.chunks = new Mailbox<>(SnapshotTask.Arrived.class, 1, wakeSignal);
+        this.wakeSignal = inbox.wakeSignal();
+        this.events = inbox.events();
+        this.requests = inbox.requests();
+        this.router = router;
+        this.workers = workers;
         wakeSignal.wakeBy(transport::wakeup);
-    }
-
-    /**
-     * Sets the queues through which the event loop hands tasks to the log thread, the applier threads and the snapshot
-     * thread. Must be called before the loop starts.
-     */
-    public void serve(Mailbox<LogTask> logTasks, ApplierPool applying, SnapshotWorker worker) {
-        snapshotWorker = worker.tasks();
-        chunks = worker.chunks();
-        log = logTasks;
-        appliers = applying;
-    }
-
-    /** Sets the router for requests between nodes. Must be called before the loop starts. */
-    public void route(RequestRouter requestRouter) {
-        router = requestRouter;
     }
 
     /**
@@ -197,9 +191,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         arrivals();
         events.drain(onEvent);
         requests.drain(onRequest);
-        if (router != null) {
-            router.poll(nowNanos);
-        }
+        router.poll(nowNanos);
         long highest = groups.finish();
         if (highest > term) {
             term = highest;
@@ -210,7 +202,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             writeBatch = new ArrayList<>();
             // Sends before the local write, because replication to a follower takes longer.
             transport.flush();
-            if (!log.offer(new LogTask.Batch(full))) {
+            if (!workers.log.offer(new LogTask.Batch(full))) {
                 halt("the log thread takes no more writes");
             }
         }
@@ -277,17 +269,13 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             case Arrival.CallsUp(long peer) -> groups.forEach(group -> group.callsConnected(peer));
             case Arrival.CallsDown(long peer) -> {
                 groups.forEach(group -> group.callsDisconnected(peer));
-                if (router != null) {
-                    router.onDisconnected(peer);
-                }
+                router.onDisconnected(peer);
             }
         }
     }
 
     private void handle(long peer, DirectCall call) {
-        if (router == null) {
-            return;
-        }
+
         switch (call) {
             case DirectCall.Request request -> router.onRequest(peer, request);
             case DirectCall.Response response -> router.onResponse(peer, response);
@@ -314,7 +302,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     @Override
     public void idle(long nowNanos) {
         wakeSignal.sleep();
-        boolean nothing = events.isEmpty() && requests.isEmpty() && (router == null || router.isIdle());
+        boolean nothing = events.isEmpty() && requests.isEmpty() && router.isIdle();
         transport.poll(nothing ? clock.untilNext(nowNanos) : 0, this);
         wakeSignal.awake();
     }
@@ -325,9 +313,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         events.close(event -> {});
         groups.forEach(group -> group.close(supervisor::closing));
         requests.close(this::refuse);
-        if (router != null) {
-            router.close();
-        }
+        router.close();
         transport.close();
     }
 
@@ -386,22 +372,22 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
 
     @Override
     public Mailbox<LogTask> log() {
-        return log;
+        return workers.log;
     }
 
     @Override
     public Mailbox<ApplyTask> applier(int group) {
-        return appliers.tasks(group);
+        return workers.appliers.apply(group);
     }
 
     @Override
     public Mailbox<SnapshotTask> snapshotWorker() {
-        return snapshotWorker;
+        return workers.snapshots;
     }
 
     @Override
     public Mailbox<SnapshotTask.Arrived> chunks() {
-        return chunks;
+        return workers.chunks;
     }
 
     @Override

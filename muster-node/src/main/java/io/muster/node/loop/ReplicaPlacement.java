@@ -1,10 +1,12 @@
 package io.muster.node.loop;
 
 import io.muster.GroupException;
+import io.muster.MusterConfig;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.state.ReadAccess;
+import io.muster.node.storage.GroupIds;
 import io.muster.node.write.WriteRouter;
 import io.muster.raft.Effect;
 import io.muster.raft.EntryId;
@@ -47,16 +49,16 @@ public final class ReplicaPlacement {
         this.coordinator = coordinator;
     }
 
-    /** Marks the group as replicated on selected nodes only. Called before the loop starts. */
-    public void enable() {
-        placed = true;
-        coordinator.keepMembers();
-    }
-
-    /** Marks this node as a client, which never holds a replica. Called before the loop starts. */
-    public void neverHere() {
-        enable();
-        holds = false;
+    /** Applies the configuration: a client holds no replica, and a placed shard has replicas on selected nodes only. */
+    void start() {
+        MusterConfig config = group.node().config();
+        if (config.client() || (group.id() > 0 && GroupIds.isPlaced(group.name(), config))) {
+            placed = true;
+            coordinator.keepMembers();
+        }
+        if (config.client()) {
+            holds = false;
+        }
     }
 
     /** Returns whether the group is replicated on selected nodes only. Thread-safe. */

@@ -62,12 +62,16 @@ public final class PeerAdmission implements HandshakePolicy {
     private long startedAt;
 
     public PeerAdmission(
-            MusterConfig config, Set<Integer> commands, NodeMetadataWriter metadata, NodeEnvironment environment) {
+            MusterConfig config,
+            Set<Integer> commands,
+            Set<Integer> serviceCommands,
+            NodeMetadataWriter metadata,
+            NodeEnvironment environment) {
         this.config = config;
         this.self = NodeKey.of(config.node().id());
         this.metadata = metadata;
         this.environment = environment;
-        this.peerRegistry = new PeerRegistry(config, commands, metadata);
+        this.peerRegistry = new PeerRegistry(config, commands, serviceCommands, metadata);
         this.clockGuard = new ClockGuard(config, environment);
         this.temporary = PermanentMembers.isTemporary(config);
         this.joinRequests = peerRegistry.joinRequests();

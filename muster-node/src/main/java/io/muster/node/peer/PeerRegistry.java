@@ -45,6 +45,7 @@ public final class PeerRegistry {
     private final MusterConfig config;
     private final long self;
     private final Set<Integer> commands;
+    private final Set<Integer> serviceCommands;
     private final NodeMetadataWriter metadata;
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final JoinRequests joinRequests = new JoinRequests();
@@ -53,16 +54,18 @@ public final class PeerRegistry {
     private volatile boolean mixed;
     private boolean anyAhead;
     private long version;
-    private volatile Set<Integer> serviceCommands = Set.of();
 
     /**
      * Creates an empty registry of what peers report in their handshakes.
      *
      * @param commands the ids of the command types that this node can apply
+     * @param serviceCommands those that belong to Muster's services
      */
-    PeerRegistry(MusterConfig config, Set<Integer> commands, NodeMetadataWriter metadata) {
+    PeerRegistry(
+            MusterConfig config, Set<Integer> commands, Set<Integer> serviceCommands, NodeMetadataWriter metadata) {
         this.config = config;
         this.commands = commands;
+        this.serviceCommands = Set.copyOf(serviceCommands);
         this.metadata = metadata;
         this.self = NodeKey.of(config.node().id());
         this.labels = new MemberLabels(self, config.node().labels());
@@ -103,11 +106,6 @@ public final class PeerRegistry {
                 && known.starts() == handshake.starts()) {
             metadata.change(metadata.current().withPeer(key, known.withServices(services)));
         }
-    }
-
-    /** Sets which of this node's commands belong to Muster's services. Call before the first handshake. */
-    public void useServiceCommands(Set<Integer> numbers) {
-        serviceCommands = Set.copyOf(numbers);
     }
 
     /** Returns a hash of the commands of the services that both this node and a peer know; 0 if there is none. */

@@ -8,7 +8,7 @@ import io.muster.node.call.CallFuture;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.SystemThreads;
 import io.muster.node.env.WriteParents;
-import io.muster.node.peer.NodeContext;
+import io.muster.node.peer.FailureDetector;
 import io.muster.node.peer.NodePorts;
 import io.muster.raft.Payload;
 import io.muster.wire.DirectCall;
@@ -91,7 +91,12 @@ public final class RequestRouter {
      *     a late response to a request from before a restart cannot match a new request
      */
     public RequestRouter(
-            NodeContext node, NodeRequests api, NodeEnvironment environment, WakeSignal loop, long incarnation) {
+            NodePorts node,
+            FailureDetector failures,
+            NodeRequests api,
+            NodeEnvironment environment,
+            WakeSignal loop,
+            long incarnation) {
         this.node = node;
         this.api = api;
         this.environment = environment;
@@ -101,7 +106,7 @@ public final class RequestRouter {
         this.ids = new AtomicLong(incarnation ^ origin);
         this.probes = new MemberProbes(
                 node.config().get(ClusterKeys.MEMBERS_PROBE_INTERVAL),
-                node.failureDetector(),
+                failures,
                 node.peerAdmission().peerRegistry().labels(),
                 ids::incrementAndGet,
                 (peer, probe) -> acceptsRequests(peer) && node.send(peer, probe));

@@ -22,8 +22,6 @@ public final class ApplierPool {
      */
     static final int MAX = 8;
 
-    public static final ApplierPool NONE = new ApplierPool();
-
     private final List<Applier> all = new ArrayList<>();
     private final Map<Integer, Applier> ofStaticGroups = new HashMap<>();
     private int applicationAppliers;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -110,26 +111,33 @@ public final class ApplyGate {
     private int observedBatch;
     private long observedAt;
 
-    /**
-     * Creates an open gate.
-     *
-     * @param stored the end of the log when this process started
-     * @param limit how long a write may run
-     */
-    public ApplyGate(EntryId stored, CommandHandler handler, LongSupplier nanoTime, Duration limit) {
+    private ApplyGate(EntryId stored, CommandHandler handler, LongSupplier nanoTime, Duration limit) {
         this.limitNanos = limit.toNanos();
         this.stored = stored;
         this.nanoTime = nanoTime;
         this.repeats = new RepeatedWrites(handler, nanoTime);
     }
 
-    /** Connects the gate. Must be called before the first entry is applied. */
-    public void open(String group, int id, Recovery recovery) {
+    /**
+     * Returns an open gate.
+     *
+     * @param stored the end of the log when this process started
+     * @param limit how long a write may run
+     * @param recovery see {@link Recovery#open}
+     */
+    public static ApplyGate open(
+            EntryId stored,
+            CommandHandler handler,
+            LongSupplier nanoTime,
+            Duration limit,
+            Function<ApplyGate, Runnable> recovery) {
+        ApplyGate gate = new ApplyGate(stored, handler, nanoTime, limit);
         HeapReserve.fill();
-        attention = recovery.open(group, id, this);
+        gate.attention = recovery.apply(gate);
+        return gate;
     }
 
-    /** Records each replayed write in a marker. Must be called before the first entry is applied. */
+    /** Records each replayed write in a marker. Only {@link Recovery#open} calls this method. */
     public void markWith(Marker replayed) {
         marker = replayed;
     }

@@ -9,10 +9,19 @@ import io.muster.Consistency;
 import io.muster.GroupException;
 import io.muster.MemberChange;
 import io.muster.MusterException;
+import io.muster.duty.Mailbox;
+import io.muster.duty.WakeSignal;
+import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.StepObserver;
 import io.muster.node.env.TickClock;
 import io.muster.node.fixture.PlainGroupContext;
 import io.muster.node.membership.AdminRequest;
+import io.muster.node.peer.FailureDetector;
+import io.muster.node.request.NodeRequests;
+import io.muster.node.request.RequestRouter;
+import io.muster.node.snapshots.SnapshotTask;
+import io.muster.node.state.ApplyTask;
+import io.muster.node.storage.LogTask;
 import io.muster.raft.Effect;
 import io.muster.raft.ElectionTiming;
 import io.muster.raft.Input;
@@ -36,7 +45,28 @@ class NodeLoopTest {
     private final PausingTransport transport = new PausingTransport();
     private final TickClock clock =
             new TickClock(0, groupContext.groupContext(1).node().config().timing());
-    private final NodeLoop loop = new NodeLoop(transport, clock, new UnusedSupervisor(), 10);
+    private final LoopInbox inbox = LoopInbox.forCalls(10);
+    private final NodeLoop loop = new NodeLoop(
+            transport,
+            clock,
+            new UnusedSupervisor(),
+            inbox,
+            new RequestRouter(
+                    groupContext.groupContext(1).node(),
+                    new FailureDetector(groupContext.groupContext(1).node().config(), transport, 1_000 * MILLI),
+                    new NodeRequests(),
+                    NodeEnvironment.REAL,
+                    inbox.wakeSignal(),
+                    1),
+            new NodeLoop.Workers(
+                    queue(LogTask.class),
+                    group -> queue(ApplyTask.class),
+                    queue(SnapshotTask.class),
+                    queue(SnapshotTask.Arrived.class)));
+
+    private static <T extends Mailbox.Item> Mailbox<T> queue(Class<T> type) {
+        return new Mailbox<>(type, 1, new WakeSignal());
+    }
 
     /** A transport whose poll advances the clock and then delivers a new message. */
     private final class PausingTransport implements Transport {
