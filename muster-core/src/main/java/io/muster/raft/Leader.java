@@ -72,7 +72,7 @@ final class Leader implements RoleState {
         return replication.compactionLimit(base);
     }
 
-    List<Progress> peers() {
+    List<FollowerProgress> peers() {
         return replication.peers();
     }
 
@@ -185,12 +185,12 @@ final class Leader implements RoleState {
     private void beat(long number, boolean binding, boolean resting) {
         announcedCommit = state.commit();
         state.leaderCommit = state.commit();
-        for (Progress to : replication.peers()) {
+        for (FollowerProgress to : replication.peers()) {
             beat(to, number, binding, resting);
         }
     }
 
-    private void beat(Progress to, long number, boolean binding, boolean resting) {
+    private void beat(FollowerProgress to, long number, boolean binding, boolean resting) {
         state.effects.send(new Message.Heartbeat(
                 state.config.group(),
                 state.config.self(),
@@ -281,7 +281,7 @@ final class Leader implements RoleState {
         Invariant.check(
                 state.log.termAt(index) == state.term(), "S8", () -> "commit of " + index + " in term " + state.term());
         state.commitTo(index);
-        replication.markPrompt(Progress::match, index);
+        replication.markPrompt(FollowerProgress::match, index);
         while (!uncommitted.isEmpty() && uncommitted.peekFirst().lastIndex <= index) {
             uncommittedBytes -= uncommitted.removeFirst().bytes;
         }
@@ -328,7 +328,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onAppendReply(Message.AppendReply message) {
-        Progress from = replication.peer(message.from());
+        FollowerProgress from = replication.peer(message.from());
         if (message.accepted() && message.match() > state.log.lastIndex()) {
             // The follower is ahead of this log, so it has installed a snapshot that stems from a later leader.
             return stepDown();
@@ -344,7 +344,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onHeartbeatReply(Message.HeartbeatReply message) {
-        Progress from = replication.peer(message.from());
+        FollowerProgress from = replication.peer(message.from());
         // A reply with round 0 confirms nothing: it only reports a term or ends quiescence.
         if (from != null && message.round() > 0) {
             from.contact = state.now();
@@ -396,7 +396,7 @@ final class Leader implements RoleState {
         round++;
         beatAt = Math.min(beatAt, state.now() + 1);
         boolean binding = lease.begins(round, state.now());
-        for (Progress to : replication.peers()) {
+        for (FollowerProgress to : replication.peers()) {
             if (reader == 0 ? to.prompt : to.peer == reader) {
                 beat(to, round, binding, false);
             }
@@ -412,7 +412,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onUnreachable(long peer) {
-        Progress progress = replication.peer(peer);
+        FollowerProgress progress = replication.peer(peer);
         if (progress != null) {
             replication.restart(progress);
             quiescence.lost(progress, state.now());
@@ -422,7 +422,7 @@ final class Leader implements RoleState {
 
     @Override
     public void onSilent(long peer, boolean silent) {
-        Progress progress = replication.peer(peer);
+        FollowerProgress progress = replication.peer(peer);
         if (progress != null && silent) {
             quiescence.lost(progress, state.now() - state.config.timing().silentTicks());
         } else if (progress != null) {
@@ -443,7 +443,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onReachable(long peer) {
-        Progress progress = replication.peer(peer);
+        FollowerProgress progress = replication.peer(peer);
         if (progress != null) {
             quiescence.wake();
             replication.restart(progress);
@@ -455,7 +455,7 @@ final class Leader implements RoleState {
 
     @Override
     public RoleState onFetched(long reader, List<Entry> entries) {
-        Progress progress = replication.peer(reader);
+        FollowerProgress progress = replication.peer(reader);
         if (progress != null) {
             replication.fetched(progress, entries);
         }

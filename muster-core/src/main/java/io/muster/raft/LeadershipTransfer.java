@@ -40,7 +40,7 @@ final class LeadershipTransfer {
         if (underway()) {
             return new Refusal.BadChange("a transfer to " + target + " is in progress");
         }
-        Progress chosen = wanted == 0 ? best() : replication.peer(wanted);
+        FollowerProgress chosen = wanted == 0 ? best() : replication.peer(wanted);
         // An outgoing voter may be named explicitly, because it may be the only one with the whole log.
         if (chosen == null || !state.electorate().contains(chosen.peer)) {
             return new Refusal.BadChange(
@@ -56,9 +56,9 @@ final class LeadershipTransfer {
         return null;
     }
 
-    private @Nullable Progress best() {
-        Progress best = null;
-        for (Progress each : replication.peers()) {
+    private @Nullable FollowerProgress best() {
+        FollowerProgress best = null;
+        for (FollowerProgress each : replication.peers()) {
             boolean can = state.electorate().voters().contains(each.peer) && !state.unreachable.contains(each.peer);
             if (can && (best == null || each.match() > best.match())) {
                 best = each;
@@ -72,7 +72,7 @@ final class LeadershipTransfer {
      * election. Does nothing if no transfer is in progress or the message was already sent.
      */
     void advance() {
-        Progress to = underway() && !told ? replication.peer(target) : null;
+        FollowerProgress to = underway() && !told ? replication.peer(target) : null;
         if (to != null && to.match() == state.log.lastIndex()) {
             told = true;
             tell(to.peer);
@@ -81,7 +81,7 @@ final class LeadershipTransfer {
 
     /** Tells a caught-up voter, if there is one, to campaign because this leader is about to step down. */
     void transferOnStepDown() {
-        Progress successor = best();
+        FollowerProgress successor = best();
         if (successor != null && successor.match() == state.log.lastIndex()) {
             tell(successor.peer);
         }

@@ -59,7 +59,7 @@ final class Quiescence {
         if (quiescent) {
             quiescent = false;
             state.quiescentUntil = ReplicaState.NEVER;
-            for (Progress each : replication.peers()) {
+            for (FollowerProgress each : replication.peers()) {
                 if (isQuiescent(each)) {
                     each.contact = Math.max(each.contact, heard);
                 }
@@ -98,7 +98,7 @@ final class Quiescence {
      * Records whether a follower's heartbeat reply agrees to suspend heartbeats while the group is idle. Suspends them
      * once all connected followers have agreed.
      */
-    void answered(Progress from, Message.HeartbeatReply reply) {
+    void answered(FollowerProgress from, Message.HeartbeatReply reply) {
         from.quiescedRound = reply.resting() ? reply.round() : 0;
         quiesceIfAgreed();
         check();
@@ -108,7 +108,7 @@ final class Quiescence {
      * Records that the leader has not heard from a follower's node since the tick {@code heard}, and cancels that
      * follower's agreement to suspend heartbeats. Resumes heartbeats if too few followers still agree.
      */
-    void lost(Progress peer, long heard) {
+    void lost(FollowerProgress peer, long heard) {
         if (quiescent && isQuiescent(peer)) {
             peer.contact = Math.max(heard, peer.contact);
         }
@@ -134,7 +134,7 @@ final class Quiescence {
      */
     void leave() {
         if (proposed) {
-            for (Progress each : replication.peers()) {
+            for (FollowerProgress each : replication.peers()) {
                 state.effects.sendWhenDurable(
                         new Message.HeartbeatReply(
                                 state.config.group(), state.config.self(), each.peer, state.term(), 0, 0, 0),
@@ -143,7 +143,7 @@ final class Quiescence {
         }
     }
 
-    private boolean isQuiescent(Progress peer) {
+    private boolean isQuiescent(FollowerProgress peer) {
         return firstProposalRound > 0 && peer.quiescedRound >= firstProposalRound;
     }
 
@@ -154,7 +154,7 @@ final class Quiescence {
     }
 
     private boolean isQuiescent(long voter) {
-        Progress peer = replication.peer(voter);
+        FollowerProgress peer = replication.peer(voter);
         return peer != null && isQuiescent(peer) && !state.isUnresponsive(voter);
     }
 

@@ -66,7 +66,7 @@ final class Reconfiguration {
                 return new Refusal.NoQuorum((int) reachable, voters.majority());
             }
             for (long voter : next.voters().keys()) {
-                Progress progress = replication.peer(voter);
+                FollowerProgress progress = replication.peer(voter);
                 long held = progress == null ? 0 : progress.match();
                 if (!state.electorate().contains(voter) && held < needed()) {
                     return new Refusal.NotCaughtUp(voter, held, needed());

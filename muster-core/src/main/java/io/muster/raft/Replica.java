@@ -391,10 +391,10 @@ public final class Replica {
                 peers);
     }
 
-    private static List<Status.PeerStatus> statusOf(List<Progress> peers) {
+    private static List<Status.PeerStatus> statusOf(List<FollowerProgress> peers) {
         Status.PeerStatus[] all = new Status.PeerStatus[peers.size()];
         for (int i = 0; i < all.length; i++) {
-            Progress each = peers.get(i);
+            FollowerProgress each = peers.get(i);
             all[i] = new Status.PeerStatus(each.peer, each.match(), each.next(), each.contact, each.inflightBytes());
         }
         return List.of(all);

@@ -18,7 +18,7 @@ final class Replication {
     private static final int PROBE_BYTES = 16 << 10;
 
     private final ReplicaState state;
-    private final List<Progress> peers = new ArrayList<>();
+    private final List<FollowerProgress> peers = new ArrayList<>();
     private long request;
 
     Replication(ReplicaState state, long next) {
@@ -33,7 +33,7 @@ final class Replication {
     void follow(long next) {
         for (Membership.Member member : state.members().members()) {
             if (member.key() != state.config.self() && peer(member.key()) == null) {
-                peers.add(new Progress(member.key(), state.config.limits(), next, state.now()));
+                peers.add(new FollowerProgress(member.key(), state.config.limits(), next, state.now()));
             }
         }
     }
@@ -44,7 +44,7 @@ final class Replication {
      */
     long compactionLimit(long base) {
         long least = base;
-        for (Progress each : peers) {
+        for (FollowerProgress each : peers) {
             if (each.contact + state.config.timing().electionTicks() > state.now()) {
                 least = Math.min(least, each.compactionLimit(base));
             }
@@ -57,14 +57,14 @@ final class Replication {
         peers.removeIf(each -> state.members().member(each.peer) == null);
     }
 
-    List<Progress> peers() {
+    List<FollowerProgress> peers() {
         return peers;
     }
 
     @Nullable
-    Progress peer(long key) {
+    FollowerProgress peer(long key) {
         for (int i = 0; i < peers.size(); i++) {
-            Progress each = peers.get(i);
+            FollowerProgress each = peers.get(i);
             if (each.peer == key) {
                 return each;
             }
@@ -73,13 +73,13 @@ final class Replication {
     }
 
     void sendToAll() {
-        for (Progress each : peers) {
+        for (FollowerProgress each : peers) {
             send(each);
         }
     }
 
     /** Sends the follower as many entries as its flow-control window allows. */
-    void send(Progress to) {
+    void send(FollowerProgress to) {
         long last = state.log.lastIndex();
         int bytes = to.probing()
                 ? Math.min(PROBE_BYTES, state.config.limits().appendBytes())
@@ -104,7 +104,7 @@ final class Replication {
      * so it is repeated after each heartbeat reply. A leader that is a witness sends no offer, because a witness has no
      * state machine and its snapshots hold no application data.
      */
-    private void offer(Progress to) {
+    private void offer(FollowerProgress to) {
         to.probe(to.next());
         if (!state.config.witness()) {
             to.offered(state.snapshotIndex());
@@ -114,7 +114,7 @@ final class Replication {
         to.sent(to.next() - 1, 0);
     }
 
-    private void send(Progress to, List<Entry> entries) {
+    private void send(FollowerProgress to, List<Entry> entries) {
         long prev = entries.getFirst().index() - 1;
         state.effects.send(new Message.Append(
                 state.config.group(),
@@ -129,7 +129,7 @@ final class Replication {
     }
 
     /** Sends entries that were read back from storage, if the follower still needs them. */
-    void fetched(Progress to, List<Entry> entries) {
+    void fetched(FollowerProgress to, List<Entry> entries) {
         to.fetching = false;
         Entry first = entries.getFirst();
         Entry last = entries.getLast();
@@ -143,7 +143,7 @@ final class Replication {
         send(to);
     }
 
-    void replied(Progress from, Message.AppendReply reply) {
+    void replied(FollowerProgress from, Message.AppendReply reply) {
         if (reply.accepted() && from.isOutdated(reply.request())) {
             return;
         }
@@ -169,7 +169,7 @@ final class Replication {
      * may be lost. Replication normally resumes after the match index. If the follower has acknowledged nothing in this
      * term, the match index is 0. The next index is then left unchanged, so that the whole log is not sent again.
      */
-    void restart(Progress peer) {
+    void restart(FollowerProgress peer) {
         peer.probe(peer.match() == 0 ? peer.next() : peer.match() + 1);
     }
 
@@ -177,7 +177,7 @@ final class Replication {
      * Handles a follower's heartbeat reply. If the reply shows that entries were lost in transit, sends them again. If
      * their acknowledgement is overdue, asks for it again.
      */
-    void heartbeatReplied(Progress from, Message.HeartbeatReply reply) {
+    void heartbeatReplied(FollowerProgress from, Message.HeartbeatReply reply) {
         if (from.probing()) {
             from.retryProbe();
             if (from.next() > state.log.lastIndex()) {
@@ -199,7 +199,7 @@ final class Replication {
      * <p>If the leader has compacted the entry at {@code wanted}, it asks about the last compacted entry instead. A
      * follower that lacks that entry is later offered a snapshot.
      */
-    private void askAgain(Progress from, long wanted) {
+    private void askAgain(FollowerProgress from, long wanted) {
         long index = Math.max(wanted, state.log.base().index());
         if (isReachable(from.peer)) {
             state.effects.send(new Message.Append(
@@ -219,13 +219,13 @@ final class Replication {
      * entries that are durable on its own disk.
      */
     long durableOnMajority() {
-        return reached(state.durability.durableIndex(), Progress::match);
+        return reached(state.durability.durableIndex(), FollowerProgress::match);
     }
 
     /**
      * Marks the followers whose counter has reached a value that a majority has just reached.
      */
-    void markPrompt(ToLongFunction<Progress> counter, long value) {
+    void markPrompt(ToLongFunction<FollowerProgress> counter, long value) {
         for (int i = 0; i < peers.size(); i++) {
             peers.get(i).prompt = counter.applyAsLong(peers.get(i)) >= value;
         }
@@ -249,7 +249,7 @@ final class Replication {
      * {@code valueOf} gives each follower's value. {@code own} is the leader's value, which counts only if the leader
      * is a voter.
      */
-    private long reached(long own, ToLongFunction<Progress> valueOf) {
+    private long reached(long own, ToLongFunction<FollowerProgress> valueOf) {
         return state.electorate()
                 .reached(voter ->
                         voter == state.config.self() ? own : valueOf.applyAsLong(Objects.requireNonNull(peer(voter))));

@@ -10,7 +10,7 @@ class ProgressTest {
     private static final ReplicationLimits SMALL =
             new ReplicationLimits(1_000, 100, 1_000, 1_000, 1_000, 1_000, 1_000, 100);
 
-    private final Progress progress = new Progress(2, SMALL, 1, 0);
+    private final FollowerProgress progress = new FollowerProgress(2, SMALL, 1, 0);
 
     @Test
     void restartingReplicationToAFollowerEmptiesItsFullFlowControlWindow() {

@@ -10,7 +10,7 @@ import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
-import io.muster.service.workflow.internal.Pages;
+import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.WorkflowEngine.Snapshot;
 import io.temporal.api.common.v1.Memo;
 import io.temporal.api.common.v1.Payload;
@@ -136,7 +136,7 @@ final class Executions {
         Stored.Origin origin = progress.origin();
         boolean open = !CLOSED.contains(raw.getStatus());
         Condition now = open ? open(response, progress) : closed(raw, progress);
-        Pages.Position name = WorkflowIds.position(raw);
+        ListCursors.Position name = WorkflowIds.position(raw);
         long begun = Timestamps.toMillis(raw.getStartTime());
         WorkflowInfo info = new WorkflowInfo(
                 name.type(),
@@ -305,8 +305,8 @@ final class Executions {
     }
 
     /** Returns the executions that may match a query, ignoring its cursor. Temporal cannot sort them by id. */
-    NavigableSet<Pages.Position> candidates(WorkflowQuery query) {
-        NavigableSet<Pages.Position> found = new TreeSet<>();
+    NavigableSet<ListCursors.Position> candidates(WorkflowQuery query) {
+        NavigableSet<ListCursors.Position> found = new TreeSet<>();
         forEachCandidate(query, info -> found.add(WorkflowIds.position(info)));
         return found;
     }
@@ -322,7 +322,7 @@ final class Executions {
             var page = server.read(stub -> stub.listWorkflowExecutions(request.build()))
                     .orElseThrow();
             for (WorkflowExecutionInfo info : page.getExecutionsList()) {
-                Pages.Position name = WorkflowIds.position(info);
+                ListCursors.Position name = WorkflowIds.position(info);
                 if ((query.type() == null || name.type().equals(query.type()))
                         && name.key().startsWith(query.keyPrefix())) {
                     action.accept(info);

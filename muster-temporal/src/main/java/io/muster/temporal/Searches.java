@@ -6,7 +6,7 @@ import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.service.workflow.internal.Pages;
+import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.SearchPages;
 import io.temporal.api.workflow.v1.WorkflowExecutionInfo;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ record Searches(Executions executions) {
     private record Listed(SearchPages.Position position, Stored.Given given, WorkflowState state) {}
 
     private List<Listed> latestRuns(WorkflowQuery query) {
-        Map<Pages.Position, Listed> latest = new HashMap<>();
+        Map<ListCursors.Position, Listed> latest = new HashMap<>();
         executions.forEachCandidate(query, info -> {
             if (info.getMemo().containsFields(Stored.PROGRESS)) {
                 latest.merge(
@@ -36,7 +36,7 @@ record Searches(Executions executions) {
         Stored.Progress progress =
                 Stored.decode(Stored.Progress.class, info.getMemo().getFieldsOrThrow(Stored.PROGRESS));
         Stored.Origin origin = progress.origin();
-        Pages.Position name = WorkflowIds.position(info);
+        ListCursors.Position name = WorkflowIds.position(info);
         long started = origin.started() == 0 ? Timestamps.toMillis(info.getStartTime()) : origin.started();
         WorkflowState state = progress.state().closed()
                 ? progress.state()

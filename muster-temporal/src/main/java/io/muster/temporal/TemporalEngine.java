@@ -2,13 +2,14 @@ package io.muster.temporal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
+import io.muster.raft.Message;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
-import io.muster.service.workflow.internal.Pages;
+import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.StoredExecution;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
@@ -81,13 +82,13 @@ final class TemporalEngine implements WorkflowEngine {
 
     @Override
     public WorkflowPage list(WorkflowQuery query) {
-        Pages.Position after = Pages.after(query.cursor());
+        ListCursors.Position after = ListCursors.after(query.cursor());
         Stream<WorkflowInfo> matches = executions.candidates(query).tailSet(after, false).stream()
                 .flatMap(name -> find(name.type(), name.key()).stream())
                 .map(Snapshot::info)
                 .filter(info -> query.state() == null || info.state() == query.state())
                 .limit(query.limit() + 1L);
-        return Pages.first(matches, query.limit(), false);
+        return ListCursors.first(matches, query.limit(), false);
     }
 
     @Override

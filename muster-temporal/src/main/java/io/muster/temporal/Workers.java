@@ -13,7 +13,7 @@ import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
-import io.muster.service.workflow.internal.Pages;
+import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.temporal.api.history.v1.History;
@@ -206,7 +206,8 @@ final class Workers implements WorkflowRun.Listener {
                     warning.compareAndSet(null, WorkflowMismatch.WARNING + difference);
                 }
             });
-            for (Pages.Position name : executions.candidates(WorkflowQuery.ALL.withState(WorkflowState.RUNNING))) {
+            for (ListCursors.Position name :
+                    executions.candidates(WorkflowQuery.ALL.withState(WorkflowState.RUNNING))) {
                 warning.set(null);
                 executions
                         .find(name.type(), name.key())

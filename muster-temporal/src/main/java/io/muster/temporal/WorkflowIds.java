@@ -1,7 +1,7 @@
 package io.muster.temporal;
 
 import io.muster.service.internal.Bytes;
-import io.muster.service.workflow.internal.Pages;
+import io.muster.service.workflow.internal.ListCursors;
 import io.temporal.api.workflow.v1.WorkflowExecutionInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -47,12 +47,12 @@ final class WorkflowIds {
     }
 
     /** Splits a name. The name of a workflow has no slash. */
-    static Pages.Position position(String name) {
+    static ListCursors.Position position(String name) {
         int slash = name.indexOf('/');
-        return new Pages.Position(name.substring(0, Math.max(slash, 0)), name.substring(slash + 1));
+        return new ListCursors.Position(name.substring(0, Math.max(slash, 0)), name.substring(slash + 1));
     }
 
-    static Pages.Position position(WorkflowExecutionInfo info) {
+    static ListCursors.Position position(WorkflowExecutionInfo info) {
         return position(
                 info.getMemo().containsFields(MEMO)
                         ? info.getMemo().getFieldsOrThrow(MEMO).getData().toStringUtf8()

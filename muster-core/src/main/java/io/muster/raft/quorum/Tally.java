@@ -23,9 +23,4 @@ public final class Tally {
     public boolean won() {
         return electorate.decidedBy(voter -> answers.getOrDefault(voter, false));
     }
-
-    /** Returns whether a majority can no longer be reached. */
-    public boolean lost() {
-        return !electorate.decidedBy(voter -> answers.getOrDefault(voter, true));
-    }
 }

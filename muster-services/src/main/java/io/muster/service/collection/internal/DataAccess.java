@@ -154,7 +154,7 @@ record DataAccess(
 
     /** Iterates over the entries, each converted by a function. */
     <E> Iterator<E> iterator(Function<DataReply.Item, E> decode) {
-        return new Pages<DataQuery.Entry>(last -> read(new DataQuery.Page(last == null ? null : last.key()))
+        return new PageIterator<DataQuery.Entry>(last -> read(new DataQuery.Page(last == null ? null : last.key()))
                         .entries())
                 .decoded(
                         entry -> decode.apply(entry.item()),

@@ -93,8 +93,8 @@ sealed interface DataQuery {
         @Override
         public Found run(DataTable table, String name, Set<Bytes> expired) {
             NavigableSet<Bytes> all = table.keys(name);
-            Stream<Bytes> keys = Pages.lazily(after == null ? all : all.tailSet(after, false));
-            return new Found(0, Pages.take(live(table, name, keys, expired), Entry::size));
+            Stream<Bytes> keys = PageIterator.lazily(after == null ? all : all.tailSet(after, false));
+            return new Found(0, PageIterator.take(live(table, name, keys, expired), Entry::size));
         }
     }
 
@@ -103,7 +103,7 @@ sealed interface DataQuery {
         @Override
         public Found run(DataTable table, String name, Set<Bytes> expired) {
             NavigableSet<Bytes> all = table.keys(name);
-            Stream<Bytes> keys = Pages.lazily(only == null ? all : all.subSet(only, true, only, true));
+            Stream<Bytes> keys = PageIterator.lazily(only == null ? all : all.subSet(only, true, only, true));
             return new Found(
                     table.version(name), live(table, name, keys, expired).toList());
         }
@@ -153,7 +153,7 @@ sealed interface DataQuery {
         public Found run(DataTable table, String name, Set<Bytes> expired) {
             Stream<Entry> rest =
                     IntStream.range(index, table.keys(name).size()).mapToObj(at -> element(table, name, at));
-            return new Found(0, Pages.take(rest, Entry::size));
+            return new Found(0, PageIterator.take(rest, Entry::size));
         }
     }
 
@@ -175,8 +175,8 @@ sealed interface DataQuery {
         public Found run(DataTable table, String name, Set<Bytes> expired) {
             NavigableMap<DataTable.Rank, Bytes> ranks =
                     descending ? table.ranks(name).descendingMap() : table.ranks(name);
-            Stream<Bytes> keys = Pages.lazily((after == null ? ranks : ranks.tailMap(after, false)).values());
-            return new Found(0, Pages.take(live(table, name, keys, expired), Entry::size));
+            Stream<Bytes> keys = PageIterator.lazily((after == null ? ranks : ranks.tailMap(after, false)).values());
+            return new Found(0, PageIterator.take(live(table, name, keys, expired), Entry::size));
         }
     }
 

@@ -226,7 +226,7 @@ final class DataTable {
 
     Stream<Bytes> keysWithPrefix(String name, Bytes prefix) {
         int length = prefix.size();
-        return Pages.lazily(keys(name).tailSet(prefix, true))
+        return PageIterator.lazily(keys(name).tailSet(prefix, true))
                 .takeWhile(key ->
                         key.size() >= length && Arrays.equals(key.array(), 0, length, prefix.array(), 0, length));
     }

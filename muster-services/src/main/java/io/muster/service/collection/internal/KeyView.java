@@ -20,7 +20,7 @@ class KeyView<K> extends AbstractSet<K> {
 
     @Override
     public Spliterator<K> spliterator() {
-        return Pages.unsized(iterator(), Spliterator.DISTINCT);
+        return PageIterator.unsized(iterator(), Spliterator.DISTINCT);
     }
 
     @Override

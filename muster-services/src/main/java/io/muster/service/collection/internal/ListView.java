@@ -282,7 +282,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     @Override
     public Spliterator<E> spliterator() {
-        return Pages.unsized(iterator(), Spliterator.ORDERED);
+        return PageIterator.unsized(iterator(), Spliterator.ORDERED);
     }
 
     /** Its removal fails rather than remove another element, if the list has changed before that place. */
@@ -293,7 +293,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
 
     private <T> Iterator<T> iterator(Function<Bytes, T> decode) {
         AtomicInteger next = new AtomicInteger();
-        return new Pages<Bytes>(last -> access.read(new DataQuery.FromIndex(next.get())).entries().stream()
+        return new PageIterator<Bytes>(last -> access.read(new DataQuery.FromIndex(next.get())).entries().stream()
                         .map(DataQuery.Entry::value)
                         .toList())
                 .decoded(

@@ -176,7 +176,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
     @Override
     public boolean containsValue(@Nullable Object value) {
         Predicate<Bytes> matches = slots.values().matcher(given(value));
-        return Pages.lazily(() -> iterator(DataReply.Item::value)).anyMatch(matches);
+        return PageIterator.lazily(() -> iterator(DataReply.Item::value)).anyMatch(matches);
     }
 
     /** Removes at most {@code max} entries that pass a test. An entry that has changed since its test stays. */
@@ -229,7 +229,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
             @Override
             public Spliterator<V> spliterator() {
-                return Pages.unsized(iterator(), 0);
+                return PageIterator.unsized(iterator(), 0);
             }
 
             @Override
@@ -280,7 +280,7 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
 
             @Override
             public Spliterator<Entry<K, V>> spliterator() {
-                return Pages.unsized(iterator(), Spliterator.DISTINCT);
+                return PageIterator.unsized(iterator(), Spliterator.DISTINCT);
             }
 
             @Override

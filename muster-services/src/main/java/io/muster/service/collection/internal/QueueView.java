@@ -201,7 +201,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private Iterator<Item<K, V>> iterate(boolean descending) {
-        return new Pages<DataQuery.Entry>(last -> access.read(new DataQuery.Ranked(
+        return new PageIterator<DataQuery.Entry>(last -> access.read(new DataQuery.Ranked(
                                 last == null ? null : new DataTable.Rank(last.priority(), last.arrival()), descending))
                         .entries())
                 .decoded(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** One claim of this node, from its request to its release or loss. */
 public final class Hold implements Held {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
-    private final Lease lease;
+    private final NodeLease lease;
     private final long request;
     private final String name;
     /** Completes with the token, or with 0 if the claim ends first. */
@@ -22,7 +22,7 @@ public final class Hold implements Held {
 
     private @Nullable CompletableFuture<Void> lost;
 
-    Hold(ServiceGroup<CoordinationCommand, CoordinationReply> group, Lease lease, long request, String name) {
+    Hold(ServiceGroup<CoordinationCommand, CoordinationReply> group, NodeLease lease, long request, String name) {
         this.group = group;
         this.lease = lease;
         this.request = request;

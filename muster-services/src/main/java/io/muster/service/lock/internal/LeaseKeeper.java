@@ -35,8 +35,8 @@ final class LeaseKeeper {
 
     private final LongAdder renewals;
     private final LongAdder losses;
-    private volatile @Nullable Lease current;
-    private @Nullable CompletableFuture<Lease> opening;
+    private volatile @Nullable NodeLease current;
+    private @Nullable CompletableFuture<NodeLease> opening;
     private volatile boolean stopped;
     private long nextRenewal;
     private long newestToken;
@@ -75,8 +75,8 @@ final class LeaseKeeper {
     }
 
     /** Returns the valid lease, or opens one. Concurrent callers share one attempt, which ends by itself. */
-    CompletableFuture<Lease> lease() {
-        Lease known = current;
+    CompletableFuture<NodeLease> lease() {
+        NodeLease known = current;
         if (known != null && known.valid()) {
             return CompletableFuture.completedFuture(known);
         }
@@ -85,7 +85,7 @@ final class LeaseKeeper {
             lose(known);
         }
         synchronized (this) {
-            Lease newer = current;
+            NodeLease newer = current;
             if (newer != null && newer.valid()) {
                 return CompletableFuture.completedFuture(newer);
             }
@@ -96,7 +96,7 @@ final class LeaseKeeper {
         }
     }
 
-    private CompletableFuture<Lease> open(long replaces) {
+    private CompletableFuture<NodeLease> open(long replaces) {
         long sent = host.nanoTime();
         return group.submit(new LockCommand.Open(group.node().id(), ttl.toMillis(), replaces))
                 .thenCompose(reply -> reply instanceof CoordinationReply.Occupied other
@@ -104,15 +104,15 @@ final class LeaseKeeper {
                         : CompletableFuture.completedFuture(adopt(((CoordinationReply.Opened) reply).lease(), sent)));
     }
 
-    private synchronized Lease adopt(long id, long sent) {
-        Lease opened = new Lease(host, id, ttl, sent);
+    private synchronized NodeLease adopt(long id, long sent) {
+        NodeLease opened = new NodeLease(host, id, ttl, sent);
         current = opened;
         driver.wake();
         return opened;
     }
 
     void onNotice(Object notice) {
-        Lease lease = current;
+        NodeLease lease = current;
         if (notice instanceof LockTable.Granted grant && lease != null && grant.lease() == lease.id()) {
             Hold hold = lease.find(grant.request());
             if (hold != null) {
@@ -122,7 +122,7 @@ final class LeaseKeeper {
     }
 
     private Duration step() {
-        Lease lease = current;
+        NodeLease lease = current;
         if (lease == null || !lease.valid()) {
             if (lease != null) {
                 lose(lease);
@@ -143,7 +143,7 @@ final class LeaseKeeper {
 
     /** Keeps one query open on the leader while a claim waits. Otherwise it compares as often as a member. */
     private Duration followGrants() {
-        Lease lease = current;
+        NodeLease lease = current;
         if (lease == null || !lease.valid()) {
             return Driver.IDLE;
         }
@@ -164,7 +164,7 @@ final class LeaseKeeper {
 
     /** Does not wait, so that a slow answer delays neither the next renewal nor the report of a loss. */
     @SuppressWarnings("FutureReturnValueIgnored") // a failed renewal is followed by the next one
-    private void renew(Lease lease) {
+    private void renew(NodeLease lease) {
         long sent = host.nanoTime();
         group.submit(new LockCommand.Renew(lease.id()), WriteOptions.of(ttl)).thenAccept(reply -> {
             if (reply instanceof CoordinationReply.Stale) {
@@ -178,7 +178,7 @@ final class LeaseKeeper {
 
     /** Finds grants whose notice was lost, and claims whose release was lost or overtaken by their request. */
     @SuppressWarnings("FutureReturnValueIgnored") // the next comparison repeats a failed release
-    private void reconcile(Lease lease, Map<Long, Long> claims) {
+    private void reconcile(NodeLease lease, Map<Long, Long> claims) {
         claims.forEach((request, token) -> {
             Hold hold = lease.find(request);
             if (hold == null) {
@@ -190,7 +190,7 @@ final class LeaseKeeper {
     }
 
     /** Ends a lease on this node, and returns whether it held a lock. */
-    boolean lose(Lease lease) {
+    boolean lose(NodeLease lease) {
         List<Hold> lost = lease.end();
         List<String> held = lost.stream()
                 .filter(hold -> hold.token() != 0)
@@ -213,7 +213,7 @@ final class LeaseKeeper {
     }
 
     List<Hold> holds() {
-        Lease lease = current;
+        NodeLease lease = current;
         return lease == null ? List.of() : lease.holds();
     }
 
@@ -222,7 +222,7 @@ final class LeaseKeeper {
         stopped = true;
         driver.stop();
         grants.stop();
-        Lease lease = current;
+        NodeLease lease = current;
         if (lease != null) {
             boolean valid = lease.valid();
             boolean held = lose(lease);
@@ -233,7 +233,7 @@ final class LeaseKeeper {
     }
 
     /** Ends the lease of a client, whose id no later process has, with the claims whose release is still under way. */
-    private void giveUp(Lease lease) {
+    private void giveUp(NodeLease lease) {
         try {
             queries.renewals(lease.id())
                     .ifPresent(count ->

@@ -100,11 +100,11 @@ final class LockRequests {
 
     @SuppressWarnings("FutureReturnValueIgnored") // LeaseKeeper repeats a failed withdrawal
     private Optional<Hold> attempt(Request request) throws InterruptedException {
-        CompletableFuture<Lease> opening = keeper.lease();
+        CompletableFuture<NodeLease> opening = keeper.lease();
         if (!Waits.done(host, opening, Waits.left(host, request.answerBy()).plus(RETRY_AFTER))) {
             throw withoutLease(request);
         }
-        Lease lease = Waits.result(opening);
+        NodeLease lease = Waits.result(opening);
         Hold hold = lease.claim(number -> new Hold(group, lease, number, request.name()));
         if (hold == null) {
             throw withoutLease(request);
@@ -122,7 +122,7 @@ final class LockRequests {
     }
 
     /** Returns whether the claim holds or waits. */
-    private boolean send(Request request, Lease lease, Hold hold) {
+    private boolean send(Request request, NodeLease lease, Hold hold) {
         long sent = host.nanoTime();
         Duration left = Waits.max(Waits.left(host, request.answerBy()), RETRY_AFTER);
         CoordinationReply reply = group.call(

@@ -26,7 +26,7 @@ abstract class EncodingWriter implements OutboxWriter {
     }
 
     /** Inserts a row in the caller's transaction. */
-    abstract void write(Effect effect);
+    abstract void write(RowAction effect);
 
     private WorkflowModule workflows() {
         WorkflowThread.forbid("the outbox");
@@ -41,7 +41,7 @@ abstract class EncodingWriter implements OutboxWriter {
     public <I extends @Nullable Object> void start(
             Class<? extends WorkflowCode<I, ?>> type, String key, I input, StartOptions options) {
         WorkflowType workflow = workflows().catalog().require(type);
-        write(new Effect.Start(Names.check("workflow execution", key), starts().prepare(workflow, input, options)));
+        write(new RowAction.Start(Names.check("workflow execution", key), starts().prepare(workflow, input, options)));
     }
 
     @Override
@@ -53,25 +53,25 @@ abstract class EncodingWriter implements OutboxWriter {
     public <A extends @Nullable Object> String enqueue(
             JobType<A> job, @Nullable String key, A argument, StartOptions options) {
         String name = key == null ? starts().newKey() : Names.check("job", key);
-        write(new Effect.Start(name, starts().prepare(workflows().jobs().typeOf(job), key, argument, options)));
+        write(new RowAction.Start(name, starts().prepare(workflows().jobs().typeOf(job), key, argument, options)));
         return name;
     }
 
     @Override
     public void signal(WorkflowExecution execution, String name, Object value) {
         Bytes encoded = workflows().workflows().encodeSignal(name, value, null);
-        write(new Effect.Signal(execution.type(), execution.key(), name, encoded));
+        write(new RowAction.Signal(execution.type(), execution.key(), name, encoded));
     }
 
     @Override
     public <T> void tell(EntityRef<T> entity, EntityRef.Tell<T> tell) {
         WorkflowThread.forbid("the outbox");
-        write(new Effect.Tell(StoredTell.of(entity, tell)));
+        write(new RowAction.Tell(StoredTell.of(entity, tell)));
     }
 
     @Override
     public <T> void publish(DurableTopic<T> topic, T message) {
         WorkflowThread.forbid("the outbox");
-        write(new Effect.Publish(clients.topics().get().prepare(topic, message)));
+        write(new RowAction.Publish(clients.topics().get().prepare(topic, message)));
     }
 }

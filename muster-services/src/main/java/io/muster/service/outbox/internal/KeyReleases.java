@@ -63,7 +63,7 @@ final class KeyReleases {
      * Returns whether a start may have been delivered before, although neither its key nor its execution would refuse
      * it now. A row that an operator has retried is sent in any case.
      */
-    boolean mayRepeatDeleted(Row row, Effect.Start start) {
+    boolean mayRepeatDeleted(Row row, RowAction.Start start) {
         // Half the delay of a release allows for the difference between clocks.
         if (row.keyNumber() > 0 || host.clock().millis() - row.created() < CHECK_AFTER.toMillis() / 2) {
             return false;

@@ -49,7 +49,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
 
         private final AtomicInteger size = new AtomicInteger();
 
-        void insert(Connection connection, Effect effect, String remedy) throws SQLException {
+        void insert(Connection connection, RowAction effect, String remedy) throws SQLException {
             int position = size.getAndIncrement();
             if (position >= ROWS_MAX) {
                 throw new ServiceException(
@@ -103,7 +103,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
     }
 
     @Override
-    void write(Effect effect) {
+    void write(RowAction effect) {
         Transactions transactions = database.transactions();
         if (!transactions.active()) {
             throw noTransaction(
@@ -167,7 +167,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         }
 
         @Override
-        void write(Effect effect) {
+        void write(RowAction effect) {
             Batch current = batch == null ? new Batch() : batch;
             batch = current;
             try {

@@ -20,8 +20,9 @@ final class OutboxStarts implements PendingStarts {
     }
 
     /** Notes a row that this node writes. */
-    void written(Effect effect) {
-        if (effect instanceof Effect.Start it && it.start().options().ifClosed() != StartOptions.DEFAULT.ifClosed()) {
+    void written(RowAction effect) {
+        if (effect instanceof RowAction.Start it
+                && it.start().options().ifClosed() != StartOptions.DEFAULT.ifClosed()) {
             synchronized (this) {
                 replacing.addLast(it.target());
                 if (replacing.size() > REPLACING_MAX) {

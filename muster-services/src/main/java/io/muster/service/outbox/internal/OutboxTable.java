@@ -68,14 +68,14 @@ final class OutboxTable {
     }
 
     /** Inserts a row in a caller's transaction. It returns false, and inserts nothing, in auto-commit mode. */
-    boolean insert(Connection connection, RowId id, Effect effect) throws SQLException {
+    boolean insert(Connection connection, RowId id, RowAction effect) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement("insert into " + connections.tableFor(connection)
                 + " (cluster_name, batch, seq, kind, target, payload, created, due) values (?, ?, ?, ?, ?, ?, ?, ?)")) {
             if (Database.autoCommits(connection)) {
                 return false;
             }
             long now = now();
-            byte[] payload = Effect.CODEC.encode(effect);
+            byte[] payload = RowAction.CODEC.encode(effect);
             long due = now + HEAD_START.toMillis();
             Connections.bind(
                             insert,

@@ -7,7 +7,7 @@ import io.muster.service.internal.Bytes;
  *
  * @param id its identity
  * @param target its kind and target
- * @param payload its encoded {@link Effect}
+ * @param payload its encoded {@link RowAction}
  * @param created when it was written
  * @param keyNumber how many of its idempotency keys have been spent on refusals
  * @param doubtSince when the first attempt began whose outcome is not known, or 0 if there is none

@@ -60,7 +60,7 @@ final class Sender {
     Result send(Row row) {
         try {
             return apply(
-                    Objects.requireNonNull(Effect.CODEC.decode(row.payload().array())), row);
+                    Objects.requireNonNull(RowAction.CODEC.decode(row.payload().array())), row);
         } catch (MalformedValueException e) {
             return new Result(
                     Verdict.REFUSED,
@@ -81,10 +81,10 @@ final class Sender {
                 : e instanceof CommandRejectedException || e instanceof IdempotencyConflictException;
     }
 
-    private Result apply(Effect effect, Row row) {
+    private Result apply(RowAction effect, Row row) {
         String once = row.idempotencyKey();
         switch (effect) {
-            case Effect.Start it -> {
+            case RowAction.Start it -> {
                 Starts starts = workflows().starts();
                 if (starts.mayReleaseKey(it.start()) && releases.mayRepeatDeleted(row, it)) {
                     return new Result(
@@ -95,11 +95,11 @@ final class Sender {
                 }
                 return new Result(Verdict.DONE, "", starts.start(it.start(), it.key(), once));
             }
-            case Effect.Tell it -> clients.entities().get().deliver(it.tell(), once);
-            case Effect.Signal it -> {
+            case RowAction.Tell it -> clients.entities().get().deliver(it.tell(), once);
+            case RowAction.Signal it -> {
                 return signal(it, row);
             }
-            case Effect.Publish it -> {
+            case RowAction.Publish it -> {
                 return clients.topics()
                         .get()
                         .publish(it.message(), once)
@@ -115,7 +115,7 @@ final class Sender {
     }
 
     /** A signal waits for a start that is a dead letter, or whose transaction has overlapped its own. */
-    private Result signal(Effect.Signal signal, Row row) {
+    private Result signal(RowAction.Signal signal, Row row) {
         Runnable send = () -> workflows()
                 .deliverSignal(signal.type(), signal.key(), signal.name(), signal.value(), row.idempotencyKey());
         try {

@@ -3,8 +3,8 @@ package io.muster.service.outbox.internal;
 /**
  * The execution, entity or topic that a row addresses.
  *
- * @param kind the {@linkplain Effect#kind kind} of the row
- * @param name the {@linkplain Effect#target name} of the target
+ * @param kind the {@linkplain RowAction#kind kind} of the row
+ * @param name the {@linkplain RowAction#target name} of the target
  */
 record Target(String kind, String name) {
     /** Returns the SQL condition on the kind of all rows for this target. An entity may have an execution's name. */

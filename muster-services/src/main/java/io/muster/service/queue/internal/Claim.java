@@ -20,8 +20,8 @@ public record Claim(String queue, int home, String key, int priority) {
         key = key.intern();
     }
 
-    Lane lane() {
-        return new Lane(queue, key);
+    QueueLane lane() {
+        return new QueueLane(queue, key);
     }
 
     ShardId homeShard() {

@@ -44,7 +44,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
     private final Grant.Sender sender;
     private final Table<String, Settings> settings;
     private final Table<TicketId, Ticket> tickets;
-    private final Table<Lane, Long> turns;
+    private final Table<QueueLane, Long> turns;
     private final Table<Spent, Integer> spent;
     private final Timers<Spent> timers;
     private final Counter turn;
@@ -85,7 +85,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         tickets = tables.table("tickets", TicketId.class, Ticket.class, (id, row) -> 220);
         turns = tables.table(
                 "turns",
-                Lane.class,
+                QueueLane.class,
                 Long.class,
                 (lane, row) -> 350L + lane.key().length());
         spent = tables.table("spent", Spent.class, Integer.class, (key, row) -> 350);

@@ -24,7 +24,7 @@ public final class TicketTable {
     private final Table<Step, Ticket> tickets;
     private final Counter numbers;
     private final TreeSet<Step> steps = new TreeSet<>();
-    private final Map<Lane, Waiting> lanes = new HashMap<>();
+    private final Map<QueueLane, Waiting> lanes = new HashMap<>();
     private final Map<String, Tally> tallies = new TreeMap<>();
 
     /** A part that has tickets. */

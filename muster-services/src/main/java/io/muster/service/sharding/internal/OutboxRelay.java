@@ -141,7 +141,7 @@ final class OutboxRelay {
         if (batch.letters().isEmpty()) {
             return null;
         }
-        Outbox.Letter letter = batch.letters().getFirst();
+        ShardOutbox.Letter letter = batch.letters().getFirst();
         int size = letter.body().size();
         int from = route.splitLetter == batch.first() ? route.sentBytes : 0;
         route.sentBytes = 0;
@@ -152,7 +152,7 @@ final class OutboxRelay {
         route.splitLetter = batch.first();
         route.sentBytes = to < size ? to : 0;
         Bytes body = Bytes.of(Arrays.copyOfRange(letter.body().array(), from, to));
-        List<Outbox.Letter> piece = List.of(new Outbox.Letter(letter.part(), body));
+        List<ShardOutbox.Letter> piece = List.of(new ShardOutbox.Letter(letter.part(), body));
         return new ShardCommand.RelayPiece(
                 new ShardCommand.Relay(source, batch.first(), piece, batch.afterGap()), from, size);
     }

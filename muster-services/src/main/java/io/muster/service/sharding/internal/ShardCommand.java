@@ -56,7 +56,7 @@ sealed interface ShardCommand {
     record Relay(
             ShardId source,
             long first,
-            List<Outbox.Letter> letters,
+            List<ShardOutbox.Letter> letters,
             @Added(level = Levels.JOBS_AND_RETRIES) boolean afterGap)
             implements ShardCommand {}
 

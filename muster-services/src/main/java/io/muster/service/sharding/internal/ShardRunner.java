@@ -85,7 +85,7 @@ final class ShardRunner {
             if (worker != null) {
                 worker.worker().notice(addressed.notice());
             }
-        } else if (notice instanceof Outbox.Notice) {
+        } else if (notice instanceof ShardOutbox.Notice) {
             driver.wake();
         }
     }

@@ -46,13 +46,13 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter rewoundTo;
     private final Counter level4Since;
     private final Table<String, Attempts> attempts;
-    private final Outbox outbox;
+    private final ShardOutbox outbox;
     private final @Nullable FinishedWork finished;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
     /** The tables of the shard and of its parts, which are weighed after each entry. */
     private final PartTables[] weighed;
 
-    private final ArrayDeque<Outbox.Letter> toSelf = new ArrayDeque<>();
+    private final ArrayDeque<ShardOutbox.Letter> toSelf = new ArrayDeque<>();
 
     /** The tokens of the leaders that began some work and were not heard of again. */
     record Attempts(List<Long> tokens) {}
@@ -77,7 +77,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.rewoundTo = own.counter("rewound-to");
         this.level4Since = own.counter("level-4-since");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
-        this.outbox = new Outbox(own);
+        this.outbox = new ShardOutbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
         this.weighed = Stream.concat(Stream.of(own), parts.values().stream().map(part -> part.declared))
                 .toArray(PartTables[]::new);
@@ -159,7 +159,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 level4Since.set(now);
             }
         }
-        for (Outbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
+        for (ShardOutbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
             run(letter.part(), letter.body(), entry);
         }
         makeRoom(now);
@@ -300,7 +300,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return new ShardCommand.Relay(id, first, outbox.batch(target, confirmed, maxBytes), afterGap);
     }
 
-    Outbox outbox() {
+    ShardOutbox outbox() {
         return outbox;
     }
 
@@ -414,12 +414,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
         @Override
         public <D> void send(ShardPart<?, D, ?> receiver, ShardId target, D command) {
-            Outbox.Letter letter = new Outbox.Letter(receiver.name(), receiver.encode(command));
+            ShardOutbox.Letter letter = new ShardOutbox.Letter(receiver.name(), receiver.encode(command));
             if (target.equals(id)) {
                 toSelf.add(letter);
             } else {
                 outbox.post(target, letter, numberFloor());
-                entry().publish(Outbox.Notice.POSTED);
+                entry().publish(ShardOutbox.Notice.POSTED);
             }
         }
 

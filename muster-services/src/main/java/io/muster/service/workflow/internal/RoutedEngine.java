@@ -72,13 +72,14 @@ final class RoutedEngine implements WorkflowEngine {
 
     @Override
     public WorkflowPage list(WorkflowQuery query) {
-        Map<Pages.Position, WorkflowInfo> merged = new HashMap<>();
+        Map<ListCursors.Position, WorkflowInfo> merged = new HashMap<>();
         boolean more = false;
         for (WorkflowPage page : List.of(builtIn.list(query), external.list(query))) {
-            page.executions().forEach(info -> merged.putIfAbsent(new Pages.Position(info.type(), info.key()), info));
+            page.executions()
+                    .forEach(info -> merged.putIfAbsent(new ListCursors.Position(info.type(), info.key()), info));
             more |= !page.cursor().isEmpty();
         }
-        return Pages.first(merged.values().stream(), query.limit(), more);
+        return ListCursors.first(merged.values().stream(), query.limit(), more);
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class SearchPages {
         if (cursor.isEmpty()) {
             return first;
         }
-        String[] parts = Pages.partsOf(cursor);
+        String[] parts = ListCursors.partsOf(cursor);
         if (parts.length != 3 || !parts[0].matches("\\d{1,18}")) {
             throw new IllegalArgumentException("'" + Names.shown(cursor, 40)
                     + "' is not the cursor of a search: pass that of the previous page, or none for the first");
@@ -67,7 +67,7 @@ public final class SearchPages {
 
     /** Returns the first of some executions; {@code more} tells that further ones follow them. */
     public static WorkflowPage first(Stream<WorkflowInfo> executions, int limit, boolean more) {
-        return Pages.cut(
+        return ListCursors.cut(
                 executions.sorted(Comparator.comparing(Position::of)).toList(),
                 limit,
                 more,

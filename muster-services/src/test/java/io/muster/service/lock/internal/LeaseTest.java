@@ -14,7 +14,7 @@ class LeaseTest {
     private static final Duration TTL = Duration.ofSeconds(10);
 
     private final ManualClock host = new ManualClock();
-    private final Lease lease = new Lease(host, 1, TTL, 0);
+    private final NodeLease lease = new NodeLease(host, 1, TTL, 0);
 
     /** A host that only tells the monotonic time that the test sets. */
     private static final class ManualClock implements Host {

@@ -11,15 +11,21 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class SenderTest {
-    private static final Effect PUBLISH =
-            new Effect.Publish(new StoredPublication("t", "String", Bytes.of(new byte[] {1})));
+    private static final RowAction PUBLISH =
+            new RowAction.Publish(new StoredPublication("t", "String", Bytes.of(new byte[] {1})));
 
     private static Sender.Verdict verdictOn(RuntimeException failure) {
         Clients failing = new Clients(null, null, () -> {
             throw failure;
         });
         Row row = new Row(
-                new RowId("b", 0), new Target("publish", "t"), Bytes.of(Effect.CODEC.encode(PUBLISH)), 0, 0, 0, false);
+                new RowId("b", 0),
+                new Target("publish", "t"),
+                Bytes.of(RowAction.CODEC.encode(PUBLISH)),
+                0,
+                0,
+                0,
+                false);
         return new Sender(failing, null, null).send(row).verdict();
     }
 

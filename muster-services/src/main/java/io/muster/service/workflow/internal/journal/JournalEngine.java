@@ -20,7 +20,7 @@ import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
 import io.muster.service.workflow.WorkflowState;
-import io.muster.service.workflow.internal.Pages;
+import io.muster.service.workflow.internal.ListCursors;
 import io.muster.service.workflow.internal.Refusals;
 import io.muster.service.workflow.internal.SearchPages;
 import io.muster.service.workflow.internal.StoredExecution;
@@ -230,12 +230,12 @@ public final class JournalEngine implements WorkflowEngine {
 
     @Override
     public WorkflowPage list(WorkflowQuery query) {
-        Pages.Position last = Pages.after(query.cursor());
+        ListCursors.Position last = ListCursors.after(query.cursor());
         RunKey after = new RunKey(last.type(), last.key());
         int limit = query.limit();
         JournalQueries.Page page = new JournalQueries.Page(query, after, limit + 1);
         Stream<WorkflowInfo> found = readAll(JournalQueries.PAGE, page).flatMap(infos -> infos.infos().stream());
-        return Pages.first(found, limit, false);
+        return ListCursors.first(found, limit, false);
     }
 
     @Override

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the element type
  */
-final class Pages<T> implements Iterator<T> {
+final class PageIterator<T> implements Iterator<T> {
     private final Function<@Nullable T, List<T>> pageAfter;
     private Iterator<T> page = Collections.emptyIterator();
     private @Nullable T last;
     private boolean ended;
 
     /** The function returns the elements after the given one, or the first ones for null. */
-    Pages(Function<@Nullable T, List<T>> pageAfter) {
+    PageIterator(Function<@Nullable T, List<T>> pageAfter) {
         this.pageAfter = pageAfter;
     }
 
@@ -60,12 +60,12 @@ final class Pages<T> implements Iterator<T> {
 
             @Override
             public boolean hasNext() {
-                return Pages.this.hasNext();
+                return PageIterator.this.hasNext();
             }
 
             @Override
             public E next() {
-                T element = Pages.this.next();
+                T element = PageIterator.this.next();
                 removable = element;
                 return decode.apply(element);
             }

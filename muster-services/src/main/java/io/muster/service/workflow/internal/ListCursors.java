@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The order and the cursors of lists, which are the same in all engines so that their pages can be merged. */
-public final class Pages {
-    private Pages() {}
+public final class ListCursors {
+    private ListCursors() {}
 
     /**
      * A place in a list.

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** The replicated letters from one shard to the others, numbered for each target, and what it has received. */
-final class Outbox {
+final class ShardOutbox {
     private static final int BATCH_LETTERS = 256;
     /** More than the encoding adds to the body of a letter. */
     private static final int LETTER_OVERHEAD = 40;
@@ -36,7 +36,7 @@ final class Outbox {
         POSTED
     }
 
-    Outbox(PartTables tables) {
+    ShardOutbox(PartTables tables) {
         letters = tables.table(
                 "letters",
                 Slot.class,

@@ -8,16 +8,16 @@ import io.muster.service.topic.internal.StoredPublication;
 import io.muster.service.workflow.internal.StoredStart;
 
 /** What a row does. The names of the variants and of their components are stored in the application's database. */
-sealed interface Effect {
-    TypeCodec<Effect> CODEC = ServiceCodecs.of(Effect.class);
+sealed interface RowAction {
+    TypeCodec<RowAction> CODEC = ServiceCodecs.of(RowAction.class);
 
-    record Start(String key, StoredStart start) implements Effect {}
+    record Start(String key, StoredStart start) implements RowAction {}
 
-    record Signal(String type, String key, String name, Bytes value) implements Effect {}
+    record Signal(String type, String key, String name, Bytes value) implements RowAction {}
 
-    record Tell(StoredTell tell) implements Effect {}
+    record Tell(StoredTell tell) implements RowAction {}
 
-    record Publish(StoredPublication message) implements Effect {}
+    record Publish(StoredPublication message) implements RowAction {}
 
     /** Returns the kind that operators see. */
     default String kind() {

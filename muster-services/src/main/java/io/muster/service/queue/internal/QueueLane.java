@@ -1,4 +1,4 @@
 package io.muster.service.queue.internal;
 
 /** The work of one key in one queue. */
-record Lane(String queue, String key) {}
+record QueueLane(String queue, String key) {}

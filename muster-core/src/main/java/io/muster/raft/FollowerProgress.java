@@ -7,7 +7,7 @@ import java.util.Deque;
  * The leader's replication state for one follower. {@code match < next} always holds (S16). While probing, the leader
  * sends one message at a time to find where the logs agree; afterwards it pipelines messages within a window.
  */
-final class Progress {
+final class FollowerProgress {
     private static final int DEFERRALS_MAX = 16;
 
     private record Inflight(long lastIndex, long bytes) {}
@@ -50,7 +50,7 @@ final class Progress {
     /** The heartbeat round in which the follower agreed that heartbeats stop while the group is idle, or 0. */
     long quiescedRound;
 
-    Progress(long peer, ReplicationLimits limits, long next, long now) {
+    FollowerProgress(long peer, ReplicationLimits limits, long next, long now) {
         this.peer = peer;
         this.limits = limits;
         this.next = next;

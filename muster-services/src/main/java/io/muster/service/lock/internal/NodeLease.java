@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * This node's view of its lease. The node trusts the lease for 0.9 of its time to live from the sending of the last
  * acknowledged renewal, so it stops before the leader can expire it. A lease that has lapsed never becomes valid again.
  */
-final class Lease {
+final class NodeLease {
     private final Host host;
     private final long id;
     private final long trustNanos;
@@ -22,7 +22,7 @@ final class Lease {
     private long requests;
     private boolean ended;
 
-    Lease(Host host, long id, Duration ttl, long sent) {
+    NodeLease(Host host, long id, Duration ttl, long sent) {
         this.host = host;
         this.id = id;
         this.trustNanos = ttl.toNanos() / 10 * 9;
