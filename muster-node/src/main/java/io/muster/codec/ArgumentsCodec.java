@@ -2,6 +2,7 @@ package io.muster.codec;
 
 import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.SpareBuffers;

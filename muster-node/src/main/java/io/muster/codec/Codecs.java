@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import io.muster.MusterConfig;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.shape.SensitiveMembers;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.ShapeCache;

@@ -1,5 +1,6 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.ArrayShape;

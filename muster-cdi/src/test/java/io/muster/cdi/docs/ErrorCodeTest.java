@@ -71,7 +71,11 @@ class ErrorCodeTest {
 
     @Test
     void noSourceSpellsACodeOrReportsItWithAnotherSeverity() throws IOException {
-        assertEquals(Map.of(), find("MUSTER-\\d{4}|error\\(\\s*DeploymentWarnings|warning\\(\\s*DeploymentErrors"));
+        assertEquals(Map.of(), find("MUSTER-\\d{4}|warning\\(\\s*DeploymentErrors"));
+        // As its row says, this warning is an error if the application names its release.
+        assertEquals(
+                Set.of("error(DeploymentWarnings.LOCAL_DEPENDENCY"),
+                find("error\\(\\s*DeploymentWarnings\\.\\w+").keySet());
     }
 
     @Test

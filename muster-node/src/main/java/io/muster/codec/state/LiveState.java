@@ -1,6 +1,8 @@
 package io.muster.codec.state;
 
 import io.muster.codec.StateFindings;
+import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.Subclasses;

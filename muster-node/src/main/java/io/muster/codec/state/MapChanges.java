@@ -1,6 +1,7 @@
 package io.muster.codec.state;
 
 import io.muster.LargeMap;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.ContainerForms;

@@ -4,6 +4,7 @@ import io.muster.ObjectGraph;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.shape.BlankInstances;
 import io.muster.codec.shape.GraphShape;
 import io.muster.codec.shape.OwnedField;

@@ -1,6 +1,7 @@
 package io.muster.codec.type;
 
 import io.muster.Dropped;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Unpacker;
 import java.lang.System.Logger;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.muster.codec.view;
 
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.type.Masks;
