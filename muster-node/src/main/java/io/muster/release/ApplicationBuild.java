@@ -7,15 +7,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The build of an application's state machine. The checks of a group without an active release use it.
+ * Describes one build of an application's state machine, for the checks of a group that has no active release.
  *
  * @param fingerprint returns a hash of all code that a command can run; the first call may take long
- * @param commands what this build can read
+ * @param commands the schema of the commands that this build can read
  * @param outline returns what this build stores and offers, or null if that is not known; a call may take long
  */
 public record ApplicationBuild(
         LongSupplier fingerprint, CommandSchema commands, Supplier<@Nullable CodeOutline> outline) {
-    /** A handler that may know its build. A handler that wraps another asks that one. */
+    /** A command handler that may know its build. A wrapping handler delegates to the handler that it wraps. */
     public interface Provider {
         /** Returns the handler's build, or null if it is not known. Any thread may call this. */
         @Nullable

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ApplicationCode {
 
-    /** A handler that may take part in releases. A handler that wraps another asks that one. */
+    /** A command handler that may take part in releases. A wrapping handler delegates to the one that it wraps. */
     interface Provider {
         /** Returns the handler's code, or null if it does not take part. */
         @Nullable
@@ -33,8 +33,8 @@ public interface ApplicationCode {
     }
 
     /**
-     * Returns a hash of the classes that a command can reach, by which earlier versions have named the release. Any
-     * thread may call this, and it may take long.
+     * Returns a hash of the classes that a command can reach. Earlier versions of Muster identify a release by this
+     * hash. Any thread may call this method, and it may take long.
      */
     long fingerprint();
 
@@ -50,17 +50,18 @@ public interface ApplicationCode {
         return null;
     }
 
-    /** Returns the name of a migration, which only a switch runs, or null if there is none. */
+    /** Returns the name of a migration in this code, or null if it has none. Migrations run only in a switch. */
     default @Nullable String migration() {
         return null;
     }
 
-    /**
-     * Tells a standby what the active release offers, or with null that this is not known. Thread-safe.
-     */
+    /** Gives a standby the outline of the active release, or null if that is not known. Thread-safe. */
     default void onActive(@Nullable CodeOutline active) {}
 
-    /** Freezes the large parts of the state, or returns null if it has none whose changes could be followed. */
+    /**
+     * Freezes the large parts of the state, so that a switch can copy them while writes continue. Returns null if the
+     * state has no such parts whose later changes can be tracked.
+     */
     default @Nullable Baseline baseline() {
         return null;
     }
@@ -99,12 +100,13 @@ public interface ApplicationCode {
     }
 
     /**
-     * Tells a standby that it has passed the entries up to an index without applying them.
+     * Tells a standby that it has skipped the entries up to {@code index} without applying them.
      *
-     * @param notifies whether commands were among them, and the application has not been told so for a second
+     * @param notifies whether to notify the application: commands were skipped, and it has not been notified for a
+     *     second
      */
     void passed(long index, boolean notifies);
 
-    /** Drops what the commands since the last batch hook have prepared for it, because their batch has failed. */
+    /** Discards the data that the commands of a failed batch have collected for the batch hook. */
     default void discardBatch() {}
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transient field that reads fill and writes invalidate. A replica that loads a snapshot skips those writes, so the
- * field then gets its first value again.
+ * field must then be reset to its initial value.
  */
 public final class CacheField {
     private final Field field;
@@ -51,7 +51,9 @@ public final class CacheField {
                 || first instanceof Collection;
     }
 
-    /** A container that has not changed is left alone, because it may be unmodifiable. */
+    /**
+     * Restores the recorded value and content. An unchanged container is left alone, because it may be unmodifiable.
+     */
     @SuppressWarnings("unchecked") // the containers get their own content back
     public void reset() {
         if (first instanceof Map<?, ?> map && !entries.equals(map)) {

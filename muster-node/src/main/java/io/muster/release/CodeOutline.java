@@ -36,13 +36,16 @@ public record CodeOutline(
      *
      * @param signature the simple names of the types of its parameters and result
      * @param uses one bit for each field and method that its body uses
-     * @param reach a hash of all that can change its effect, or 0 if that is not known
-     * @param formerly the other names under which it is applied
+     * @param reach a hash of everything that can change its effect, or 0 if that is not known
+     * @param formerly its former names, under which it can still be called
      * @param exceptions the stored names of the application's exceptions that it throws
      */
     public record Operation(
             boolean write, String signature, long uses, long reach, List<String> formerly, List<String> exceptions) {
-        /** As in version control, a method counts as renamed if it is still more than half the same. */
+        /**
+         * Returns whether {@code other} may be this operation under another name. Both must have the same kind and
+         * signature, and share more than half of the fields and methods that they use.
+         */
         boolean resembles(Operation other) {
             return write == other.write
                     && signature.equals(other.signature)
@@ -66,7 +69,7 @@ public record CodeOutline(
         return build == null ? null : build.outline().get();
     }
 
-    /** Returns this outline for a node whose configuration adds a text to its code. */
+    /** Returns a copy in which the configured release text is mixed into each known {@code reach} hash. */
     public CodeOutline with(String text) {
         SortedMap<String, Operation> all = new TreeMap<>(operations);
         all.replaceAll((name, it) -> new Operation(
@@ -99,7 +102,7 @@ public record CodeOutline(
                 stored.dropped);
     }
 
-    /** Returns whether this build applies a write, which is given by its description, exactly as another did. */
+    /** Returns whether this build applies the named write exactly as the build {@code other} does. */
     public boolean appliesLike(CodeOutline other, String write) {
         long reach = reachOf(write);
         return reach != 0 && reach == other.reachOf(write);
@@ -110,7 +113,7 @@ public record CodeOutline(
         return known == null ? 0 : known.reach;
     }
 
-    /** Returns whether this build applies or answers the calls with a name. */
+    /** Returns whether this build has a write or read with the given current or former name. */
     public boolean offers(String name) {
         return operations.containsKey(name)
                 || operations.values().stream().anyMatch(each -> each.formerly.contains(name));
@@ -138,8 +141,8 @@ public record CodeOutline(
     }
 
     /**
-     * Returns why calls would fail or be misread while this build runs beside the active one, with the line to add, or
-     * null.
+     * Returns why calls would fail or be misread while this build runs beside the active one, or null if they would
+     * not. The message includes the remedy, such as an annotation to add.
      *
      * @param copiesState whether a read that the other build lacks can run on a copy of the state
      */

@@ -8,8 +8,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transient fields of a group that has a batch hook. Writes collect data for the hook in them, so a failed batch
- * must leave nothing there. Otherwise the hook would store a voided write, and others twice. Confined to the applier.
+ * The transient fields in which writes collect data for a group's batch hook. They are reset after a failed batch.
+ * Otherwise the hook would store the data of a voided write, and that of the other writes twice. Confined to the
+ * applier.
  */
 public final class HookBuffers {
 
@@ -18,10 +19,11 @@ public final class HookBuffers {
     private @Nullable String opaque;
 
     /**
-     * Records the first values of an initialized object's transient fields.
+     * Records the current values of an initialized object's transient fields, for {@code reset} to restore.
      *
-     * @param savesItself whether the object has its own method to load a snapshot, which resets the other fields
-     * @param ignored accepts the fields that are no buffers
+     * @param savesItself whether the object loads snapshots with its own method, which then resets the fields that this
+     *     class cannot reset
+     * @param ignored selects the fields to skip because they are not buffers
      */
     public void record(Class<?> declared, Object instance, boolean savesItself, Predicate<Field> ignored) {
         for (Class<?> type = declared; type != null; type = type.getSuperclass()) {
@@ -44,12 +46,12 @@ public final class HookBuffers {
         opaque = name;
     }
 
-    /** Records the primitive fields after the hook has run, because it may keep the index that it has stored there. */
+    /** Records the primitive fields again after the hook has run, because the hook may keep its last index in one. */
     public void onBatchApplied() {
         primitives.replaceAll(CacheField::current);
     }
 
-    /** Removes what a failed batch has left in the fields. Returns why that is not enough, or null if it is. */
+    /** Resets the fields after a failed batch. Returns a message if a buffer cannot be reset, and otherwise null. */
     public @Nullable String reset() {
         objects.forEach(CacheField::reset);
         primitives.forEach(CacheField::reset);

@@ -41,18 +41,18 @@ public final class LocalRelease {
     public long id() {
         if (id == 0) {
             long content = code.content();
-            // Every bit depends on all others, so that the names of releases differ from their first digits.
+            // Mixes all bits of the hash, so that the names of two releases already differ in their first digits.
             id = content == 0 ? formerId() : positive(new SplittableRandom(hash() ^ content).nextLong());
         }
         return id;
     }
 
-    /** Returns the number that earlier versions of Muster have given to the same classes. */
+    /** Returns the release number that earlier versions of Muster compute for the same classes. */
     public long formerId() {
         return positive(hash());
     }
 
-    /** Returns what the configuration adds to the code. */
+    /** Returns the text that the configuration adds to the fingerprint of the code. */
     public String text() {
         return text;
     }

@@ -8,7 +8,7 @@ public interface OpenWork {
 
     /** Receives one call for each execution. */
     interface Listener {
-        /** Reports an execution that this node's code replays. */
+        /** Reports an execution that this node's code has replayed successfully. */
         void replayed();
 
         /** Reports a difference that does not stop an execution which could continue before. */

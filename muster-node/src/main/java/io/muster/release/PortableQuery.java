@@ -16,12 +16,12 @@ public interface PortableQuery<T extends @Nullable Object> extends Supplier<T> {
     /** Decodes the result that a replica has returned. */
     T decode(byte[] result);
 
-    /** Returns whether the query reads state of the caller's thread, so that a replica must run it itself. */
+    /** Returns whether the query reads state of the caller's thread, so that a replica must not forward it. */
     default boolean usesCallersThread() {
         return false;
     }
 
-    /** Returns whether a decoded result is a failure that the query might not have on the caller's thread. */
+    /** Returns whether a result from another node is a failure that might not occur on the caller's thread. */
     default boolean needsCaller(T result) {
         return false;
     }

@@ -10,7 +10,7 @@ import io.muster.raft.Payload;
  */
 public sealed interface ReleaseEntry {
 
-    /** The most characters of a text in an entry. Such an entry fits the smallest limit on commands. */
+    /** The maximum length of a text in an entry. It lets the entry fit even the smallest limit on command size. */
     int TEXT_MAX = 300;
 
     /**
@@ -24,7 +24,8 @@ public sealed interface ReleaseEntry {
     /**
      * Begins a switch.
      *
-     * @param after the index at which the previous switch ended; an entry with another is outdated
+     * @param after the index at which the previous switch ended; with any other value, the entry is outdated and
+     *     ignored
      * @param patienceMillis how long replicas wait for the next step before they abort the switch
      */
     record Seal(long after, long target, long patienceMillis) implements ReleaseEntry {}
@@ -42,7 +43,8 @@ public sealed interface ReleaseEntry {
     record Report(long seal, long member, long index) implements ReleaseEntry {}
 
     /**
-     * A part of the base, or of the baseline if {@code seal} is the index of a {@link Prepare}.
+     * A part of the base, or of the baseline if {@code seal} is the index of a {@link Prepare}. A donor is a node that
+     * writes these parts to the log.
      *
      * @param attempt counts the donors of one seal from 1; a donor takes over with the next number and offset 0
      * @param donor identifies one copy of the base, so that parts of different copies are never mixed
@@ -52,13 +54,13 @@ public sealed interface ReleaseEntry {
     /** Ends a switch by making its target the active release. */
     record Open(long seal) implements ReleaseEntry {}
 
-    /** Ends a switch, or the preparation at the index {@code seal}, without a change. */
+    /** Cancels the switch or preparation that began at the index {@code seal}. The active release stays the same. */
     record Abort(long seal, String reason) implements ReleaseEntry {}
 
     /** Lets the switch to a release begin although its pause may outlast the timeout of writes. */
     record Approve(long release) implements ReleaseEntry {}
 
-    /** Lets a release take the state although it has no place for some values. */
+    /** Allows the switch to a release although that release would discard some stored values. */
     record AcceptLoss(long release) implements ReleaseEntry {}
 
     /** Shortens a text to what an entry may hold, and replaces the characters that are unsafe in a log line. */

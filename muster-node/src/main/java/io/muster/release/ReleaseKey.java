@@ -15,11 +15,11 @@ public record ReleaseKey(Mode mode, String text) {
     public enum Mode {
         ON,
         OFF,
-        /** The key is not set, so only a new cluster has releases. */
+        /** {@code muster.release} is not set, so only a new cluster uses releases. */
         IF_NEW
     }
 
-    /** Reads the key. The usual words for yes and no mean {@code auto} and {@code off}. */
+    /** Reads {@code muster.release}. Words such as "true" and "false" mean {@code auto} and {@code off}. */
     public static ReleaseKey of(MusterConfig config) {
         String value = config.get(RuntimeKeys.RELEASE).orElse("").strip();
         return switch (value.toLowerCase(Locale.ROOT)) {

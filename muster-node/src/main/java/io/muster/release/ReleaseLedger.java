@@ -121,20 +121,21 @@ public final class ReleaseLedger {
         return pending;
     }
 
-    /** Returns the preparation that is under way, or that the pending switch rests on, or null. */
+    /** Returns the preparation that is under way, or whose baseline the pending switch uses, or null. */
     public @Nullable Preparation preparation() {
         return preparation;
     }
 
-    /** Returns the release that a member last announced. A member that never did counts as a replica. */
+    /** Returns the release that a member last announced, or the active release if it has announced none. */
     public long releaseOf(long member) {
         Announcement known = announcements.get(member);
         return known == null ? active : known.release;
     }
 
     /**
-     * Returns the release that should be active: that of most voters, or else the one that a voter took up last. The
-     * choice does not depend on which release is active, so a switch never makes another one due.
+     * Returns the release that should be active: the one that a majority of the voters run, or else the one to which a
+     * voter changed most recently. The choice does not depend on which release is active, so one switch never triggers
+     * another.
      *
      * @param voters the voters that keep state
      */
@@ -233,7 +234,10 @@ public final class ReleaseLedger {
         return next;
     }
 
-    /** Earlier versions ignore a preparation, so its entries must change nothing else. */
+    /**
+     * Returns the preparation after an entry. Earlier versions of Muster ignore the entries of a preparation, so these
+     * entries must not change any other part of the ledger.
+     */
     private @Nullable Preparation preparationAfter(ReleaseEntry entry, long index) {
         Preparation open = preparation;
         return switch (entry) {

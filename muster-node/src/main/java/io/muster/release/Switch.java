@@ -25,7 +25,7 @@ public record Switch(
         SortedMap<Long, Long> reports,
         Base base) {
 
-    /** The progress of the current donor; see {@link ReleaseEntry.Chunk}. */
+    /** How much of the base the current donor has written to the log; see {@link ReleaseEntry.Chunk}. */
     public record Base(long attempt, long donor, long received, long total) {
         static final Base NONE = new Base(0, 0, 0, 0);
 

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param pause what a switch with this state is expected to cost
  */
 public record Trial(long index, @Nullable String failure, List<String> losses, long nanos, Pause pause) {
-    /** How a problem begins if an operator can accept it. */
+    /** The prefix of a problem that reports lost values, which an operator can accept. */
     public static final String LOSS = "it would lose ";
 
-    /** Leaves room for the remedy in a log entry. */
+    /** The maximum length of the list of lost values in a problem. It leaves room for the remedy in a log entry. */
     private static final int NAMES_CHARS_MAX = 130;
 
     /**

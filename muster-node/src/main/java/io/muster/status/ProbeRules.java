@@ -13,7 +13,7 @@ public final class ProbeRules {
     /** Returns why a node should be restarted, or null. */
     public static @Nullable String notLive(ClusterStatus status, MusterConfig config) {
         if (status.failure() != null) {
-            // With a full disk the threads have ended on purpose, and a restart fails until there is space.
+            // After a full disk, the node has ended its threads on purpose. A restart would fail until there is space.
             return status.failure().startsWith(NodeCodes.DISK_FULL) ? null : status.failure();
         }
         return stuckThread(status, config);

@@ -4,18 +4,20 @@ import java.util.regex.Pattern;
 
 /** Removes file paths and values from the messages that callers with fewer rights can read. */
 public final class Redaction {
-    /** Slashes that are no path: in the JDK's form of an address, in an abbreviation, and in a rate. */
+    /** Matches text whose slash is not part of a path: a JDK socket address, "I/O", or a rate such as "MB/s". */
     private static final String NO_PATH = "[^\\s/]*/(?:\\d+(?:\\.\\d+){3}:|\\[|<unresolved>)|\\(?I/O\\b|\\w*B/s\\b";
 
-    /** A path may contain spaces, so all text up to the next message goes with it. */
+    /** Matches a path and the rest of its message, because a path may contain spaces. */
     private static final Pattern FROM_PATH = Pattern.compile(
             "(?s)(?<!\\S)(?<!workflow )(?!" + NO_PATH + ")[^\\s/\\\\]*+[/\\\\].*?(?=\\. MUSTER-\\d{4} |\\z)");
 
-    /** The message and the causes behind the name of an exception's class. */
+    /** Matches the end of an exception's class name (group 1), and the message and causes that follow it. */
     private static final Pattern EXCEPTION_MESSAGE =
             Pattern.compile("(?s)((?:\\.\\p{Lu}[\\w$]*|Exception|Error|Failure))(?::|[;,]? \\(?caused by) .*");
 
-    /** A replay that passes other arguments parks its execution with a text that quotes both. */
+    /**
+     * Matches the recorded and the new arguments in the message of an execution whose replay passed other arguments.
+     */
     private static final Pattern QUOTED_ARGUMENTS = Pattern.compile("(?s) with .*, but the code passes .*");
 
     private Redaction() {}

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a group as callers without credentials see it, so no message has a path. Each endpoint has been
- * released with its own selection of the fields.
+ * The status of a group for callers without credentials, with file paths removed from all messages. For compatibility,
+ * each endpoint keeps its own selection of the fields.
  */
 public record StatusReport(ClusterStatus status) {
     /** Returns all components and the version of Muster, for {@code /muster/status} of the management server. */
@@ -52,7 +52,7 @@ public record StatusReport(ClusterStatus status) {
         return select(all, "id address voter role state lag lastContactMillis labels");
     }
 
-    /** Leaves out the texts of problems, which the warning has without paths. */
+    /** Summarizes a release without its problem texts. The field {@code warning} reports them with paths removed. */
     private static Map<String, @Nullable Object> summary(Administration.ReleaseStatus release) {
         Map<String, @Nullable Object> all = Json.fields(release);
         all.put(

@@ -88,7 +88,7 @@ final class AlertWebhook {
         return of(config, Duration.ofSeconds(1));
     }
 
-    /** All pauses and timeouts are multiples of the unit. */
+    /** Returns the webhook, if one is configured. Its pauses and timeouts are multiples of {@code unit}. */
     static Optional<AlertWebhook> of(MusterConfig config, Duration unit) {
         if (config.get(ServiceKeys.ALERTS_WEBHOOK_URL).isPresent()) {
             JdkModules.require("the alert webhook", "java.net.http");
@@ -111,11 +111,14 @@ final class AlertWebhook {
                 offer(event, node.host().clock().instant());
             }
         });
-        // Not a thread of the host: it waits for a real socket, which a simulated task must not do.
+        // Uses a plain thread, not one of the Host: it waits for a real socket, which a simulated task must not do.
         sender = Thread.ofPlatform().daemon().name("muster-alerts").start(() -> run(sent));
     }
 
-    /** A restart makes its member suspected, and gives it a quorum that it had not lost. */
+    /**
+     * Returns false for the events that a planned restart causes: a suspicion of the stopped member, and a regained
+     * quorum that was never reported as lost.
+     */
     private boolean isNews(ClusterEvent event, PlannedStops stops) {
         return switch (event) {
             case ClusterEvent.MemberSuspected suspected -> !stops.isExcused(suspected.node());
@@ -134,7 +137,9 @@ final class AlertWebhook {
         return filter.accepts(PROBLEM, Map.of()) || filter.accepts(SOLVED, Map.of());
     }
 
-    /** Posts the problems that last, including those from before the start, and their ends. */
+    /**
+     * Starts a driver that posts each lasting problem, even one that predates this start, and posts when it is solved.
+     */
     void watch(ProblemMonitor monitor, Host host) {
 
         ProblemChanges changes = new ProblemChanges(identity.id(), unit.multipliedBy(LASTING_UNITS));
@@ -161,7 +166,7 @@ final class AlertWebhook {
                                     + change.problem().summary(),
                             fields));
                 }
-                // Each node asks all others, so a large cluster looks less often.
+                // Each check queries all other nodes, so a large cluster checks less often.
                 long units = LOOK_UNITS * Math.ceilDiv(view.posters().size(), 10L);
                 nextLook.set(Waits.deadline(host, unit.multipliedBy(units)));
             }
@@ -186,7 +191,7 @@ final class AlertWebhook {
     private void run(LongAdder sent) {
         HttpClient http = WebhookEndpoint.newClient();
         try {
-            // The pause gathers the events that all groups have at the same moment.
+            // The pause lets events that occur in several groups at once go into one batch.
             while (!pause(unit) || !queue.isEmpty()) {
                 List<Alert> batch = new ArrayList<>();
                 if (queue.drainTo(batch, BATCH) == 0) {
@@ -246,7 +251,7 @@ final class AlertWebhook {
         return Json.write(body);
     }
 
-    /** Returns true, and early, if the node stops. */
+    /** Waits for the given time. Returns true at once if the node is stopping. */
     private boolean pause(Duration time) throws InterruptedException {
         return stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -255,7 +260,7 @@ final class AlertWebhook {
         return stopping.getCount() == 0;
     }
 
-    /** Gives the waiting alerts one short attempt, because they may tell why the node stops. */
+    /** Stops the sender after one short attempt to post the queued alerts, which may explain why the node stops. */
     void stop() {
         announceStop();
         stopping.countDown();

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Connects the services of a member to its monitor of problems, and that to the webhook. */
+/** Connects the services of a member to its {@code ProblemMonitor}, and the monitor to the alert webhook. */
 record ServiceProblems(Services services, boolean schedulesBackups) {
     /** Starts the monitor with those parts that can have problems. */
     ProblemMonitor monitor(Stream<?> parts, Optional<AlertWebhook> alerts) {

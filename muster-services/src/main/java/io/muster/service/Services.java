@@ -138,7 +138,10 @@ public final class Services implements AutoCloseable {
         };
     }
 
-    /** All parts are declared, so that enabling a further service is a rolling restart. */
+    /**
+     * Returns the shard module, creating it if necessary. It declares the parts of both entities and workflows even if
+     * one is disabled, so that enabling the other service later needs only a rolling restart.
+     */
     private ShardModule shardModule() {
         if (shards == null) {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
@@ -149,7 +152,10 @@ public final class Services implements AutoCloseable {
         return shards;
     }
 
-    /** The shards start first, as their parts need them, and stop first, as their work may use the other services. */
+    /**
+     * Returns the shard module, if any, followed by {@code others}. The shards start first because entities and
+     * workflows need them. They stop first because their work may use the other services.
+     */
     private Stream<ServiceModule> shardsAnd(Collection<ServiceModule> others) {
         return Stream.concat(Stream.ofNullable(shards), others.stream());
     }
@@ -485,7 +491,7 @@ public final class Services implements AutoCloseable {
             closedWorkflows.closeIfStopped(known);
             return;
         }
-        // First, so that an orderly stop raises no alerts.
+        // Stops the webhook first, so that an orderly stop raises no alerts.
         alerts.ifPresent(AlertWebhook::stop);
         try {
             drain();

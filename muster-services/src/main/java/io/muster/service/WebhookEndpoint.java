@@ -80,7 +80,7 @@ final class WebhookEndpoint {
         }
         try {
             HttpResponse<InputStream> response = http.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
-            // The body may be endless.
+            // Closes the body without reading it, because it may be endless.
             response.body().close();
             int status = response.statusCode();
             String text = uri.getHost() + " answered with HTTP " + status

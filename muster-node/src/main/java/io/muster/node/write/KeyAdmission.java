@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 @ConfinedTo("loop")
 public final class KeyAdmission {
     /**
-     * The weight from which the leader must mark a write as growing. Apply evicts a little above it for other writes,
-     * which leaves room for pending ones.
+     * The weight of the key table from which the leader marks a write as growing, so that its key evicts no other.
+     * Unmarked writes evict keys at a slightly higher weight, which leaves room for pending writes.
      */
     public static final long WEIGHT_MAX = ApplyLimits.DEFAULT.keyBytes() - (2 << 20);
 
@@ -39,7 +39,7 @@ public final class KeyAdmission {
     private final LongSupplier clock;
     private final BooleanSupplier caughtUp;
     private final Supplier<@Nullable String> olderMember;
-    /** The hashes of the latest keys that have passed. A follower may have answered them before this node applies. */
+    /** The hashes of the keys admitted last. A follower may answer their writes before this node applies them. */
     private int[] recent = new int[0];
 
     private int passed;
@@ -49,7 +49,7 @@ public final class KeyAdmission {
      *
      * @param clock returns the time with which the leader stamps entries
      * @param caughtUp returns whether the table has all keys of earlier terms
-     * @param olderMember returns a member that may be unable to apply a growing write, or null
+     * @param olderMember returns a member whose Muster version may not support {@code Envelope.markGrowing}, or null
      */
     public KeyAdmission(
             Supplier<IdempotencyKeys> table,
@@ -94,19 +94,22 @@ public final class KeyAdmission {
         boolean heavy = usage.weight() >= weightMax;
         boolean evicts = key.max() != Envelope.Key.NO_EVICTION;
         String older = heavy && !evicts ? olderMember(usage) : null;
-        // Only an entry removes expired keys, so they must not keep it out.
+        // Expired keys are not counted: only a new entry removes them, so they must not block that entry.
         if (older != null && (double) usage.weight() * table.get().bytesAt(now) / usage.bytes() >= weightMax) {
             return " of this group (it can grow once member '" + older
                     + "' runs this version of Muster: start or upgrade it, or remove it)";
         }
-        // At its cap a group replaces its oldest key, and does not grow.
+        // With key.max() keys, a group replaces its oldest key, so it needs no more of the budget.
         return usage.keys() < key.max() && !(evicts && heavy) && budget.isExhausted(now)
                 ? " (muster.idempotency.max-bytes=" + budget.maxBytes()
                         + "; raise it or the heap, or shorten muster.idempotency.window)"
                 : null;
     }
 
-    /** A table that has grown shows that all members can apply a growing write. */
+    /**
+     * Returns a member that may not support writes marked as growing, or null. If the table has already grown past the
+     * default limit, all members support them.
+     */
     private @Nullable String olderMember(IdempotencyKeys.Usage usage) {
         return usage.weight() > ApplyLimits.DEFAULT.keyBytes() ? null : olderMember.get();
     }

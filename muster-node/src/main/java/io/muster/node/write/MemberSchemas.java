@@ -131,7 +131,10 @@ public final class MemberSchemas {
         return null;
     }
 
-    /** Starts the exchange in a group that was created after its members had connected. */
+    /**
+     * Sends the schema to the connected members of a new configuration. This starts the exchange in a group that was
+     * created after its members had connected.
+     */
     @SuppressWarnings("ReferenceEquality") // Runs for every write; a configuration is replaced when it changes.
     private void announce(Membership current) {
         if (current != announcedTo) {

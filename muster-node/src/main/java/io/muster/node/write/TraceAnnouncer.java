@@ -7,7 +7,7 @@ import io.muster.wire.DirectCall;
 
 /** Tells all nodes the span of a traced write just before the write is sent, so that their spans join its trace. */
 final class TraceAnnouncer {
-    /** No request has this token in practice, so the refusal of a node of an older version is ignored. */
+    /** The correlation id of an announcement. No request has it in practice, so an older node's refusal is ignored. */
     private static final long TOKEN = Long.MIN_VALUE;
 
     private static final int TIMEOUT_MILLIS = 1000;
@@ -25,7 +25,7 @@ final class TraceAnnouncer {
                 DirectCall.Request.of(TOKEN, TIMEOUT_MILLIS, WriteParents.TOPIC, WriteParents.encode(call.id, parent));
         for (long peer : node.peerAdmission().peerRegistry().acceptingRequests()) {
             if (node.connected(peer)) {
-                // If the connection is full, that node's spans have a trace of their own.
+                // If the connection is full, the notice is dropped and the peer's spans form a separate trace.
                 var unused = node.send(peer, notice);
             }
         }

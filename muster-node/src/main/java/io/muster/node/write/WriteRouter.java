@@ -144,7 +144,7 @@ public final class WriteRouter {
         if (full == null) {
             call.underway = true;
             TraceAnnouncer.announce(node, call);
-            // An earlier attempt may still be on its way to a disk or a socket.
+            // A retry stamps a copy, because an earlier attempt may still be writing the array to a disk or socket.
             proposals.propose(call, call.kind, call.attempted ? call.envelope.clone() : call.envelope);
             call.attempted = true;
         } else {
@@ -355,7 +355,7 @@ public final class WriteRouter {
         switch (code) {
             case SESSION_EXPIRED -> sessionUnknown(call, now);
             case KEY_CONFLICT -> conflict(call, now);
-            // This is the stored result of the command id, so it holds for earlier attempts too.
+            // VOIDED is the stored result of the command id, so earlier attempts had no effect either.
             case VOIDED -> fail(call, RefusalCode.exception(reply, call.id, election), now);
             default -> refused(call, code, RefusalCode.exception(reply, call.id, election), now);
         }

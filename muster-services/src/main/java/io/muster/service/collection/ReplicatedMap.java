@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ReplicatedMap<K, V> extends ConcurrentMap<K, V>, ReplicatedObject<ReplicatedMap<K, V>> {
     /**
-     * Puts an entry that is absent after a time.
+     * Puts an entry that expires after a time to live.
      *
      * @param key the key
      * @param value the value
@@ -28,7 +28,7 @@ public interface ReplicatedMap<K, V> extends ConcurrentMap<K, V>, ReplicatedObje
     V put(K key, V value, Duration ttl);
 
     /**
-     * Puts an entry that is absent after a time, unless the key is present.
+     * Puts an entry that expires after a time to live, unless the key is present.
      *
      * @param key the key
      * @param value the value

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 public interface ReplicatedMultimap<K, V>
         extends Iterable<Map.Entry<K, V>>, ReplicatedObject<ReplicatedMultimap<K, V>> {
-    /** Adds a pair or removes its time to live, and returns whether it is new. */
+    /** Adds a pair, and returns whether it is new. If the pair is present, its time to live is removed. */
     boolean put(K key, V value);
 
     /** Adds a pair or renews its time to live, of 1 millisecond to 100 years, and returns whether it is new. */

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A first-in, first-out queue that all nodes share. A consumer takes an element for a limited time. Unless it
- * acknowledges the element in that time, the element returns to its place and is delivered again.
+ * A first-in, first-out queue that all nodes share. A consumer takes an element for a limited time, its <em>time to
+ * process</em>. Unless it acknowledges the element in that time, the element returns to its place and is delivered
+ * again.
  *
  * <p>A time to process is from 1 millisecond to 100 years. A take that fails or is interrupted may have taken an
  * element, which returns after that time.
@@ -16,8 +17,8 @@ import java.util.concurrent.TimeoutException;
  */
 public interface ReplicatedQueue<E> extends ReplicatedObject<ReplicatedQueue<E>> {
     /**
-     * One delivery of an element. It ends with {@link #acknowledge}, {@link #release()}, its time to process or the
-     * removal of the element. The methods that change it return false, and have no effect, once it has ended.
+     * One delivery of an element. It ends with {@link #acknowledge} or {@link #release()}, when its time to process has
+     * passed, or when the element is removed. The methods that change it then return false and have no effect.
      *
      * @param <E> the element type
      */

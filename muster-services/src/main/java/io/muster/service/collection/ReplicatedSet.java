@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  */
 public interface ReplicatedSet<E> extends Set<E>, ReplicatedObject<ReplicatedSet<E>> {
     /**
-     * Adds an element that is absent after a time. An element that is present gets the new time.
+     * Adds an element that expires after a time to live. An element that is present gets the new time to live.
      *
      * @param element the element
      * @param ttl the time to live, from 1 millisecond to 100 years

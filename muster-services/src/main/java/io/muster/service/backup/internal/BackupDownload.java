@@ -14,15 +14,15 @@ import java.util.concurrent.TimeoutException;
 /**
  * Streams one backup without a temporary file.
  *
- * <p>The backup runs on its own thread and stops at its first byte, so that a failure of the snapshots still becomes an
- * HTTP status. It hands its chunks to the thread of the response. A client that stops reading therefore blocks only
- * that thread, and the backup can release its snapshots and make way for the next one.
+ * <p>The backup runs on its own thread and pauses at its first byte, so that a failed snapshot can still be reported as
+ * an HTTP status. It hands its chunks to the thread that writes the response. A client that stops reading therefore
+ * blocks only that thread, and the backup can time out and release its snapshots for the next backup.
  */
 public final class BackupDownload extends OutputStream {
-    /** The longest time without progress. */
+    /** How long a download may make no progress before it fails. */
     public static final Duration STALL = Duration.ofMinutes(1);
 
-    /** The unit of progress, which a slow client must read within {@link #STALL}. */
+    /** The maximum size of a chunk. A slow client must read each chunk within {@link #STALL}. */
     private static final int CHUNK_BYTES = 64 << 10;
 
     /** A part of the backup. The last one has no bytes. */

@@ -74,7 +74,7 @@ public record BackupSchedule(Schedule times, Path directory, int keep, BackupTar
         });
     }
 
-    /** Returns the problem of a last run that has failed, on whichever node. */
+    /** Returns a problem if the last scheduled backup has failed on any node, and otherwise an empty list. */
     public static List<Problem> problems(ClusterSchedules schedules) {
         return ((ScheduleService) schedules)
                         .lastRun(NAME)

@@ -78,7 +78,10 @@ final class BackupTargets {
         }
     }
 
-    /** Returns the empty string on success. Monitors read the result, so only the log has the exception's message. */
+    /**
+     * Passes a backup to one target, and returns the failure, or the empty string on success. Monitoring tools can read
+     * the result, so the exception's message goes only to the log.
+     */
     private static String call(Slot slot, Path file, Backup backup) {
         try {
             slot.target.store(file, backup);

@@ -14,10 +14,12 @@ import java.util.Set;
  * while the call waits, and afterwards the token of its round. The caller removes its entry.
  */
 final class BarrierRows {
-    /** How long a waiting call counts after its last command. */
+    /** How long a waiting call counts as present after its last {@code Arrive} command. */
     static final Duration WAITING_TTL = Duration.ofSeconds(10);
 
-    /** How long a caller that is cut off can still learn that it has passed. */
+    /**
+     * How long the entry of a call that has passed is kept, so that a disconnected caller can still learn its round.
+     */
     private static final Duration PASSED_TTL = Duration.ofDays(1);
 
     private final DataTable table;

@@ -47,7 +47,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
         } catch (MusterException e) {
             return call.withdraw().orElseThrow(() -> e);
         }
-        // A delayed copy of the arrival must find the entry, or it would count in the next round.
+        // Keeps the entry while an Arrive command may be in flight, which would otherwise count in the next round.
         if (round.isPresent() && !call.inFlight) {
             call.tryLeave();
         }
@@ -138,7 +138,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
             }
         }
 
-        /** Like {@link #leave}, but an empty result is certain. */
+        /** Like {@link #leave}, but throws unless an empty result proves that no round counts this call. */
         Optional<Long> withdraw() {
             Optional<Long> round;
             try {

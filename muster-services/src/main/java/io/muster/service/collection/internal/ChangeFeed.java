@@ -52,7 +52,10 @@ final class ChangeFeed {
     /** Asks for the changes of a collection, or of one key, after a position. */
     record Poll(String name, @Nullable Bytes only, Position after) {}
 
-    /** The answer to a poll. After a gap, it has no changes, and all changes after a later read follow its end. */
+    /**
+     * The answer to a poll. If {@code gap} is true, it has no changes, and the client must read the whole content. All
+     * changes after that read then follow the position {@code end}.
+     */
     record Batch(boolean gap, List<DataTable.Changed> changes, Position end, List<Restrictions.Claim> claims) {}
 
     private record Watched(long since, long until) {}
@@ -71,7 +74,7 @@ final class ChangeFeed {
         return polls.peek(poll);
     }
 
-    /** Runs as a query, so no command is applied meanwhile and every later change has a notice. */
+    /** Answers a poll. It runs as a query, so no command is applied meanwhile and no later change is missed. */
     private synchronized Batch answer(Poll poll) {
         long since = renew(poll.name());
         List<Restrictions.Claim> claims = restrictions.of(poll.name());
@@ -106,7 +109,7 @@ final class ChangeFeed {
         if (names.size() > NAMES_MAX) {
             table.watch(names.pollFirstEntry().getKey(), -1);
         }
-        // A node whose collections no client watches needs no driver.
+        // The cleaner starts at the first poll, because a node that no client polls does not need it.
         if (!cleaning) {
             cleaning = true;
             cleaner.start(this::forgetOld);

@@ -86,7 +86,9 @@ record ClaimGuard(
         }
     }
 
-    /** Writes a command with the required claims, and again if this replica did not know all of them. */
+    /**
+     * Writes a command with the claims that its collection requires. Retries if this node's list of them was outdated.
+     */
     DataReply write(DataCommand.Named command, WriteOptions first) {
         String name = command.name();
         WriteOptions options = first;
@@ -109,7 +111,10 @@ record ClaimGuard(
                 "the restrictions of '" + name + "' changed during each attempt, and nothing was written: retry");
     }
 
-    /** The refusal is stored under the idempotency key. Every repetition gets it too, and derives the same next key. */
+    /**
+     * Derives a new idempotency key for a retry, because the refusal is stored under the old key. A caller that repeats
+     * the write gets the same refusal, and therefore derives the same new key.
+     */
     private static WriteOptions withNextKey(WriteOptions options) {
         String key = options.idempotencyKey();
         if (key == null) {

@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
 final class CollectionGauges {
     private static final int NAMES_MAX = 100;
 
-    /** Other names would need escapes, which the monitoring libraries treat differently. */
+    /**
+     * The collection names that get gauges. Other names would need escapes, which monitoring libraries treat
+     * differently.
+     */
     private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9_.:/-]{1,64}");
 
     private final Telemetry telemetry;

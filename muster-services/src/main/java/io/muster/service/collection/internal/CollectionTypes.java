@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Checks the generic types of collections and builds their codecs. This class is thread-safe. */
 public final class CollectionTypes {
-    /** These names are stored. */
+    /** The name of each kind of collection. These names are stored, so they must not change. */
     private static final Map<Class<?>, String> KINDS = Map.ofEntries(
             Map.entry(ReplicatedMap.class, "map"),
             Map.entry(ReplicatedMultimap.class, "multimap"),

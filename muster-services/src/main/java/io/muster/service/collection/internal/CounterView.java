@@ -4,7 +4,7 @@ import io.muster.WriteOptions;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.internal.Bytes;
 
-/** Implements {@link ReplicatedCounter} as a reference in which no value stands for 0. */
+/** Implements {@link ReplicatedCounter} as a reference that is empty while the counter is 0. */
 record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<ReplicatedCounter> {
     @Override
     public DataAccess access() {
@@ -37,7 +37,7 @@ record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<Replica
     }
 
     private long add(long delta, WriteOptions options) {
-        // A present counter may always change, so only the cost of a new entry counts.
+        // Checks only for room for a new entry, because an existing counter may always change.
         access().admit(Bytes.EMPTY, Bytes.EMPTY);
         if (access().write(new DataCommand.Add(name(), access().type(), delta), options)
                 instanceof DataReply.Count sum) {

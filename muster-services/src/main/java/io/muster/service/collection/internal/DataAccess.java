@@ -74,8 +74,9 @@ record DataAccess(
     /**
      * Runs a query.
      *
-     * <p>The clocks of the nodes differ, so only the log can decide for all of them that an entry has expired. A read
-     * that meets a deadline therefore lets the log decide first. It relies on the replica's clock if it cannot.
+     * <p>The clocks of the nodes differ, so only a log entry can expire an entry for all of them. A read that finds an
+     * entry past its deadline therefore first writes a command that removes expired entries. If that write fails, the
+     * read uses the replica's clock.
      */
     DataQuery.Found read(DataQuery query) {
         DataQuery.Found found =
@@ -127,7 +128,10 @@ record DataAccess(
         return reached;
     }
 
-    /** Follows the log, because only a replica that has applied a recovery can tell the index of a version. */
+    /**
+     * Completes {@code reached} when this replica has reached a version. It checks after each applied index, because a
+     * recovery changes the mapping from versions to indexes, which a replica knows only once it has applied it.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback completes the result
     private void awaitVersion(long version, long index, long deadline, CompletableFuture<Long> reached) {
         Duration left = Waits.max(Waits.left(group.host(), deadline), Duration.ofMillis(1));
@@ -167,7 +171,7 @@ record DataAccess(
 
     DataReply write(DataCommand.Typed command, WriteOptions options) {
         checkWritable();
-        // A command may remove a value and return it, so the check cannot wait for the decoder.
+        // Checks the stored types before the write, because a command may remove a value that then cannot be decoded.
         stored.beforeRead();
         DataReply reply = guard.write(withBound(command), options);
         if (reply instanceof DataReply.WrongType wrong) {
@@ -199,12 +203,12 @@ record DataAccess(
                         : new DataCommand.Update(name, type, key, when, expected, value, ttlMillis));
     }
 
-    /** Replaces a value, where null stands for none, if its bytes are the expected ones. */
+    /** Replaces a value if its stored bytes equal {@code expected}. Null stands for an absent entry. */
     DataReply swap(Bytes key, @Nullable Bytes expected, @Nullable Bytes value) {
         if (expected == null) {
             return update(key, DataCommand.Condition.ABSENT, Bytes.EMPTY, value, 0);
         }
-        // Two values that each fit a command may not fit it together.
+        // Sends a large expected value as a hash, because two large values may not fit into one command.
         return expected.size() > HASH_ABOVE && group.level() >= Levels.EXPIRY_BY_LOG
                 ? update(key, DataCommand.Condition.SAME_HASH, expected.hash(), value, DataCommand.KEEP_TTL)
                 : update(key, DataCommand.Condition.EQUAL, expected, value, DataCommand.KEEP_TTL);
@@ -214,7 +218,7 @@ record DataAccess(
         write(new DataCommand.Clear(name, type));
     }
 
-    /** Refuses an entry that does not fit. A replacement counts only by its growth. */
+    /** Throws if the collections have no room for an entry. For a replacement, only the growth counts. */
     void admit(Bytes key, Bytes value) {
         stored.beforeWrite();
         long weight = (long) DataTable.ENTRY_OVERHEAD + key.size() + value.size();

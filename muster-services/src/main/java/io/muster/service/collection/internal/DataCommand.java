@@ -27,7 +27,7 @@ sealed interface DataCommand {
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record WithClaims(Named command, List<Restrictions.Claim> claims) implements DataCommand {}
 
-    /** Adds a required claim to a name, or removes all for null. */
+    /** Adds a required claim to a collection, or removes all its required claims if {@code claim} is null. */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record Restrict(String name, Restrictions.@Nullable Claim claim) implements Named {}
 
@@ -115,7 +115,7 @@ sealed interface DataCommand {
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record OfferAll(String name, String type, List<DataReply.Item> items) implements Typed {}
 
-    /** Replaces the value of a present item, provided that it has the hash if one is given. */
+    /** Replaces the value of a present item. If {@code expectedHash} is not null, the old value must have that hash. */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record SetValue(
             String name, String type, Bytes key, @Nullable Bytes expectedHash, Bytes value) implements Typed {}

@@ -60,7 +60,9 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         this(stalls, node -> node.claims(node.id()));
     }
 
-    /** For simulated nodes, which have no tickets. */
+    /**
+     * Creates a module that gets the node's claims from {@code ownClaims}, for simulated nodes, which have no tickets.
+     */
     DataModule(Stalls stalls, Function<MusterNode, Map<String, List<String>>> ownClaims) {
         this.stalls = stalls;
         this.types = new CollectionTypes(stalls.waiting());
@@ -226,7 +228,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
 
     @Override
     public void unrestrict(String name) {
-        // Without a restriction, the command would raise the level for nothing.
+        // Skips the command if there is no restriction, because it would needlessly raise the command level.
         if (!restrictions(name).isEmpty()) {
             write(new DataCommand.Restrict(name, null));
         }

@@ -38,7 +38,7 @@ sealed interface DataQuery {
         }
     }
 
-    /** The result of a query. Each query says what its number is. */
+    /** The result of a query. The meaning of {@code number}, such as a count or a version, depends on the query. */
     record Found(long number, List<Entry> entries) {
         static Found of(long number) {
             return new Found(number, List.of());
@@ -205,7 +205,9 @@ sealed interface DataQuery {
         }
     }
 
-    /** Selects the count of a latch, and gives its version. A latch that has opened since a version has the count 0. */
+    /**
+     * Selects the count of a latch, and gives its version. The count is 0 if the latch has opened after {@code since}.
+     */
     record Latch(long since) implements DataQuery {
         @Override
         public Found run(DataTable table, String name, Set<Bytes> expired) {

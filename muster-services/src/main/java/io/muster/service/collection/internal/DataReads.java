@@ -36,13 +36,13 @@ final class DataReads {
 
     /** What a read does about the entries whose deadline has passed by the clock of the replica's node. */
     enum Expiry {
-        /** It treats them as absent. */
+        /** The read treats them as absent. */
         BY_CLOCK,
-        /** It has no result if there is one. */
+        /** The read returns no result if it finds such an entry. */
         REFUSE,
-        /** It treats them as present, because the log has just removed those that it regards as expired. */
+        /** The read treats them as present, because a command has just removed those that have expired by log time. */
         BY_LOG,
-        /** It does not look at deadlines, nor at the type of the collection. */
+        /** The read checks neither deadlines nor the type of the collection. */
         UNCHECKED
     }
 
@@ -51,13 +51,16 @@ final class DataReads {
     /**
      * The outcome of a read.
      *
-     * @param found null if the read has met a deadline or another type
+     * @param found null if the read was refused because of an expired entry or a different stored type
      * @param otherType the stored type, if it is not the one of the read
      * @param claims the claims that the collection requires
      */
     record Answer(DataQuery.@Nullable Found found, @Nullable String otherType, List<Restrictions.Claim> claims) {}
 
-    /** Waits for a version after the given one at which the number of a query is positive. */
+    /**
+     * A request to wait until a collection's version exceeds {@code after} and {@code condition} gives a positive
+     * number.
+     */
     record Await(String name, DataQuery condition, long after) {}
 
     DataReads(ServiceGroup<DataCommand, DataReply> group, DataTable table, Restrictions restrictions) {
@@ -80,7 +83,7 @@ final class DataReads {
         return feed;
     }
 
-    /** Runs a read. That of a client is linearizable, so that it sees no older state after a change of leader. */
+    /** Runs a read. A client's read is always linearizable, so that it sees no older state after a change of leader. */
     Answer read(Consistency level, Read read) {
         return reads.get(group.onClient() ? Consistency.LINEARIZABLE : level, read);
     }
@@ -91,7 +94,7 @@ final class DataReads {
             return new Answer(read.query().run(table, name, Set.of()), null, List.of());
         }
         String other = table.otherType(name, read.type());
-        // A collection of another type is in the way until all its entries have expired.
+        // A collection of another type blocks the name until all its entries have expired, so all are checked.
         Set<Bytes> expired = read.expiry() == Expiry.BY_LOG && group.level() >= Levels.EXPIRY_BY_LOG
                 ? Set.of()
                 : table.expired(name, other == null ? read.query().only() : null, LogClock.now(group.host()));
@@ -125,7 +128,10 @@ final class DataReads {
         };
     }
 
-    /** Asks the leader for its version until that is the wanted one or the future is done; fails it at the limit. */
+    /**
+     * Polls the leader until its version reaches {@code wanted} or the future is done. Fails the future at the
+     * deadline.
+     */
     void awaitVersion(String name, long wanted, long deadline, CompletableFuture<Long> reached) {
         while (!reached.isDone()) {
             try {

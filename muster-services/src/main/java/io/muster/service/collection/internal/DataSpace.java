@@ -38,7 +38,10 @@ final class DataSpace {
                 none -> new Usage(table.bytes(), table.anyExpired(LogClock.now(group.host()))));
     }
 
-    /** Returns whether there is room to grow. A client reuses a size that leaves room for a second. */
+    /**
+     * Returns whether the collections may grow by {@code growth} bytes. A client reuses the size that the leader has
+     * reported for one second, as long as that size leaves enough room.
+     */
     boolean fits(long growth) {
         if (!group.onClient()) {
             return table.bytes() + growth <= maxBytes;
@@ -53,13 +56,15 @@ final class DataSpace {
         return estimate.getAndUpdate(bytes -> bytes + growth <= maxBytes ? bytes + growth : bytes) + growth <= maxBytes;
     }
 
-    /** Throws unless there is room to grow, if necessary after the removal of the expired entries. */
+    /**
+     * Throws unless the collections may grow by {@code growth} bytes. If they are full, first removes expired entries.
+     */
     void admit(long growth) {
         if (growth <= 0 || fits(growth)) {
             return;
         }
         if (usage.get(Consistency.LOCAL, true).anyExpired() && sweep()) {
-            // This replica may not have applied the removal yet.
+            // This linearizable read waits until the local replica has applied the removal.
             usage.get(true);
         }
         if (!fits(growth)) {
@@ -67,7 +72,7 @@ final class DataSpace {
         }
     }
 
-    /** Has the log remove the expired entries, and returns whether it answered. */
+    /** Writes a command that removes expired entries, and returns whether the write succeeded. */
     boolean sweep() {
         try {
             group.call(new DataCommand.Tick());

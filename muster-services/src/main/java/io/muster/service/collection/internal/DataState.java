@@ -152,7 +152,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
         return new DataReply.Count(added);
     }
 
-    /** A counter is a reference to a number, in which no value stands for 0. */
+    /** Adds to a counter, which is stored as a reference to a number. An empty reference means 0. */
     private DataReply add(DataCommand.Add add, ApplyContext context) {
         DataTable.Row row = table.find(add.name(), Bytes.EMPTY);
         long sum;

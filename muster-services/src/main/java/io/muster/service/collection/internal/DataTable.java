@@ -43,7 +43,9 @@ final class DataTable {
     private final Counter lastEmptied;
     private final Recoveries recoveries;
     private final Map<String, Content> contents = new ConcurrentHashMap<>();
-    /** Local to this replica: the number of watchers of each name. Other changes need no notice. */
+    /**
+     * The number of watchers of each collection on this replica. Changes of unwatched collections publish no notice.
+     */
     private final Map<String, Integer> watched = new ConcurrentHashMap<>();
 
     /** Local to this replica: the latches that have opened last, with the version of that change. */
@@ -51,12 +53,18 @@ final class DataTable {
 
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Written at the first entry and at removals only, so that a put changes one row. */
+    /**
+     * The type of a collection, and the version of its last removal. It is written only for the first entry and for
+     * removals, so that a put changes only one row.
+     */
     record Header(String type, long lastRemoval) {}
 
     record EntryId(String name, Bytes key) {}
 
-    /** The arrival is positive in queues and barriers, and otherwise 0. Only {@link QueueRows} counts deliveries. */
+    /**
+     * A stored entry. {@code arrival} is its sequence number in a queue or barrier, and otherwise 0. Only {@link
+     * QueueRows} counts deliveries.
+     */
     record Row(
             Bytes value,
             long version,
@@ -107,7 +115,7 @@ final class DataTable {
         long lastPut;
         volatile Usage usage = Usage.NONE;
 
-        /** Built at the first eviction, so that other maps do not pay for it. */
+        /** The entries in the order of eviction. Built at the first eviction, so that other maps do not pay for it. */
         @Nullable
         NavigableSet<Age> ages;
     }
@@ -163,7 +171,7 @@ final class DataTable {
         return bytes.get();
     }
 
-    /** Any thread may call this method. */
+    /** Returns the totals of a collection. Any thread may call this method. */
     Usage usage(String name) {
         Content content = contents.get(name);
         return content == null ? Usage.NONE : content.usage;
@@ -351,7 +359,10 @@ final class DataTable {
                 .collect(Collectors.toSet());
     }
 
-    /** Prepares for a command, which must neither see an expired entry nor use a version of before a recovery. */
+    /**
+     * Records any recovery and removes the expired entries. Called before a command, which must neither see an expired
+     * entry nor reuse a version from before a recovery.
+     */
     void advanceTo(ApplyContext context) {
         recoveries.record(context);
         expiry.takeDue(context.time(), Integer.MAX_VALUE).forEach(id -> remove(id, true, context));

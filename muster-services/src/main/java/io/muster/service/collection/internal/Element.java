@@ -52,7 +52,7 @@ final class Element<T> {
     private final Builds builds;
     private final boolean mayChange;
 
-    /** Whether this node has returned a value without one of its parts. */
+    /** Whether this node has decoded a value and dropped a part that its classes lack. */
     private volatile boolean readPartly;
 
     Element(Codecs codecs, WaitingWork waiting, Type type, String role) {
@@ -75,7 +75,7 @@ final class Element<T> {
         };
     }
 
-    /** Keys are compared by their bytes, so equal keys must always have equal bytes. */
+    /** Throws unless a type can be a key. Keys are compared by their bytes, so equal keys must have equal bytes. */
     static void checkKey(Type type, int depth) {
         Class<?> raw = rawOf(UserValues.boxed(type));
         if (raw.isRecord() && depth < 8) {
@@ -109,7 +109,7 @@ final class Element<T> {
                 () -> codec.encode(value), name, BYTES_MAX, "a key or value of a collection may have 1 MiB");
     }
 
-    /** Returns null for an object that the collection cannot contain. */
+    /** Encodes the argument of a lookup, or returns null if its class cannot occur in the collection. */
     @SuppressWarnings("unchecked") // checked against the raw class
     @Nullable
     Bytes encodeQuery(@Nullable Object value) {
@@ -145,14 +145,17 @@ final class Element<T> {
         return mayChange && builds.outdated();
     }
 
-    /** Refuses to overwrite a newer build's value, because the caller may be writing back the part that it has read. */
+    /**
+     * Throws if the present value has a part that only a newer build can read, and this node has already decoded a
+     * value incompletely. The caller may be writing back such an incomplete value.
+     */
     void beforeOverwrite(Supplier<@Nullable Bytes> present) {
         if (readPartly && outdated()) {
             requireWhole(present.get());
         }
     }
 
-    /** Decodes a value for a caller that only looks at it. A member that this build lacks is left out. */
+    /** Decodes a value for a caller that only reads it. Fields that this build lacks are left out. */
     T decode(Bytes bytes) {
         try {
             if (mayChange && !readPartly) {
@@ -188,7 +191,7 @@ final class Element<T> {
         };
     }
 
-    /** Returns whether the encoding of this type depends on a class that can change. */
+    /** Returns whether this type is a record, whose encoding changes if its components change. */
     boolean isRecord() {
         return raw.isRecord();
     }

@@ -51,7 +51,7 @@ record FifoView<E>(DataAccess access, Element<E> values) implements ReplicatedQu
         return tryTake(command(timeToProcess), true);
     }
 
-    /** Reads first, so that an idle consumer writes nothing. */
+    /** Takes an element if one is available. It checks with a read first, so that an idle consumer writes nothing. */
     private Optional<Delivery<E>> tryTake(DataCommand.Take take, boolean fresh) {
         DataTable.Usage local = access.table().usage(name());
         boolean available = local.entries() > local.taken()

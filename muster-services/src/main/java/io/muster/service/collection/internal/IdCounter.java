@@ -5,12 +5,18 @@ import io.muster.service.internal.Counter;
 import io.muster.service.internal.Tables;
 import java.time.Instant;
 
-/** The last id of all sequences. They share it, so that a name takes no space and its deletion forgets nothing. */
+/**
+ * The last id that any sequence has issued. All sequences share this counter, so a sequence needs no storage of its
+ * own, and deleting one cannot make it repeat an id.
+ */
 final class IdCounter {
     private static final long EPOCH = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
     private static final int BITS_PER_MILLISECOND = 22;
 
-    /** In 2092. Ids then only count, with 2<sup>58</sup> left, so a wrong clock cannot cause an overflow. */
+    /**
+     * The limit of the time part of an id, reached in 2092. Ids then only count up, with 2<sup>58</sup> left, so a
+     * wrong clock cannot cause an overflow.
+     */
     private static final long MILLIS_MAX = (1L << 41) - (1L << 36);
 
     private final Counter last;

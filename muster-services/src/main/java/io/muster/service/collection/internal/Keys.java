@@ -27,7 +27,7 @@ record Keys<K>(
         Element<K> element,
         @Nullable Function<DataQuery.Entry, Bytes> part,
         AtomicLong trustedUntil) {
-    /** For a collection whose stored keys have no other part. */
+    /** Creates the encoder for a collection whose stored keys consist of the encoded key alone. */
     Keys(DataAccess access, Element<K> element) {
         this(access, element, null);
     }
@@ -46,7 +46,7 @@ record Keys<K>(
         return bytes;
     }
 
-    /** Returns null for an object that the collection cannot contain. */
+    /** Encodes the key of a lookup, or returns null if its class cannot occur in the collection. */
     @Nullable
     Bytes encodeQuery(@Nullable Object key) {
         Bytes bytes = element.encodeQuery(key);
@@ -58,7 +58,7 @@ record Keys<K>(
         return element.decode(key);
     }
 
-    /** Throws if the stored keys were written by another form of the class. */
+    /** Throws if the key type is a record, and the stored keys were written with different components. */
     void checkClass() {
         if (!element.isRecord() || fitsThisReplica()) {
             return;
@@ -77,7 +77,10 @@ record Keys<K>(
         }
     }
 
-    /** Saves a round trip in the usual case. An empty replica may be behind, so it proves nothing. */
+    /**
+     * Returns whether the key class is known to match without asking the leader, which usually saves a round trip. An
+     * empty replica may be behind, so it proves nothing.
+     */
     private boolean fitsThisReplica() {
         if (access.group().onClient()) {
             return Waits.left(access.group().host(), trustedUntil.get()).isPositive();
@@ -95,7 +98,10 @@ record Keys<K>(
         return stored.stream().allMatch(entry -> element.reproduces(part == null ? entry.key() : part.apply(entry)));
     }
 
-    /** A key starts with the number and the names of its components, so another form sorts before or after this one. */
+    /**
+     * Returns a query for the first and last entry, which suffice for the check. An encoded key starts with the number
+     * and names of its components, so keys with other components sort before or after all matching keys.
+     */
     private DataQuery ends() {
         return new DataQuery.Ends(part != null);
     }

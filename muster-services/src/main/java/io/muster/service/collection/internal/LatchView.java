@@ -70,8 +70,8 @@ record LatchView(DataAccess access) implements ClusterLatch, View<ClusterLatch> 
     }
 
     /**
-     * Remembers the notice of the opening, because another waiter may delete the latch before this one reads it. The
-     * query reports such an opening too, for clients, but only while it is among the most recent ones.
+     * The wait for a latch to open. It remembers the notice of the opening, because another waiter may delete the latch
+     * before this one reads it. Clients get no notices, so the query also reports an opening, but only a recent one.
      */
     private final class Opening implements Waiters.Goal<Boolean> {
         private OptionalInt count = OptionalInt.empty();

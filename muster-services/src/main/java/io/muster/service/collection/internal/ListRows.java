@@ -13,7 +13,7 @@ final class ListRows {
         this.table = table;
     }
 
-    /** Flips the sign, so that keys sort as their positions do. */
+    /** Encodes a position as a key. The sign bit is flipped, so that keys sort as their positions do. */
     private static Bytes key(long position) {
         return Bytes.of(ByteBuffer.allocate(Long.BYTES)
                 .putLong(position ^ Long.MIN_VALUE)

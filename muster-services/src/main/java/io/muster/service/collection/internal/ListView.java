@@ -138,13 +138,13 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
             access.admit((long) value.size() - stored(index).size());
         }
         var replacement = new DataCommand.Splice(name(), access.type(), index, false, true, expected, List.of(value));
-        // Two values that each fit a command may not fit it together.
+        // Omits the expected value if it and the new value do not fit into one command together.
         return expected == null || access.group().fits(replacement)
                 ? access.write(replacement)
                 : replace(index, null, value);
     }
 
-    /** Fails rather than overwrite another element, if the list changes meanwhile. */
+    /** Replaces each element. If the list changes meanwhile, this fails rather than overwrite another element. */
     @Override
     public void replaceAll(UnaryOperator<E> function) {
         Objects.requireNonNull(function, "function");
@@ -285,7 +285,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         return PageIterator.unsized(iterator(), Spliterator.ORDERED);
     }
 
-    /** Its removal fails rather than remove another element, if the list has changed before that place. */
+    /** Returns an iterator whose {@code remove} fails if the element has moved, rather than remove another element. */
     @Override
     public Iterator<E> iterator() {
         return iterator(elements::decode);
