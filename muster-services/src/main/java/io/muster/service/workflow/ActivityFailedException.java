@@ -2,10 +2,10 @@ package io.muster.service.workflow;
 
 /**
  * Thrown in workflow code when the last attempt at an activity has failed. It is the same in every replay. Its causes
- * stand for the activity's exception and the causes of that, with their messages and stack traces.
+ * represent the activity's exception and that exception's causes, with their messages and stack traces.
  *
- * <p>If the nearest {@code catch} clause that applies names the activity's own exception and would not catch this one,
- * the code gets a copy of that exception instead.
+ * <p>The code gets a copy of the activity's own exception instead, if the nearest {@code catch} clause that matches
+ * either of the two would not catch this one.
  */
 public final class ActivityFailedException extends WorkflowFailure {
     private static final long serialVersionUID = 1L;

@@ -204,9 +204,10 @@ public record ActivityOptions(
     }
 
     /**
-     * {@return a copy that is pure or not} After a crash, several finished pure steps may run again.
+     * {@return a copy with another {@code pure} flag} After a crash, several finished pure steps may run again.
      *
-     * @param value whether it has no effect, so that the workflow may continue before its result has committed
+     * @param value whether the activity has no side effect, so that the workflow may continue before its result has
+     *     committed
      */
     public ActivityOptions withPure(boolean value) {
         return new ActivityOptions(retries, backoff, delay, timeout, sql, limits, queue, value);

@@ -41,7 +41,7 @@ public final class StartOptions {
         KEEP,
         /** It fails with the reason {@code CLOSED}. */
         REFUSE,
-        /** It deletes that execution and starts a new one. A repetition of the call can then start another. */
+        /** It deletes that execution and starts a new one. Repeating the call may therefore start yet another. */
         REPLACE,
         /** It acts as {@link #KEEP} if that execution has completed, and otherwise as {@link #REPLACE}. */
         REPLACE_UNLESS_COMPLETED
@@ -78,7 +78,7 @@ public final class StartOptions {
     }
 
     /**
-     * {@return a copy that is cancelled if it is still open some time after its delay has ended}
+     * {@return a copy whose execution is cancelled if it is still open the given time after its start delay}
      *
      * @param value 1 ms to 100 years
      */
@@ -90,7 +90,7 @@ public final class StartOptions {
     }
 
     /**
-     * {@return a copy that is cancelled if it is still open at a time}
+     * {@return a copy whose execution is cancelled if it is still open at the given time}
      *
      * @param value a time from 1971 to 9999
      */

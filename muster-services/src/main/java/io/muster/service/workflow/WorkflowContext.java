@@ -39,7 +39,8 @@ public interface WorkflowContext {
     RandomGenerator random();
 
     /**
-     * Sets the text that {@link WorkflowInfo#status} shows. It is stored with the next entry, or after 100 ms.
+     * Sets the text that {@link WorkflowInfo#status} shows. It is stored with the execution's next log entry, or after
+     * 100 ms.
      *
      * @param text the status; it is cut at 500 characters
      */
@@ -132,11 +133,13 @@ public interface WorkflowContext {
     }
 
     /**
-     * Registers code that runs if the execution fails or is cancelled. Compensations run in reverse order and cannot
-     * be cancelled. One that throws parks the execution. Register a compensation right after the step that it undoes: a
-     * {@linkplain WorkflowExecution#retry() retry} runs the last activity or child before this call again, under a new
-     * key, with those that the code has joined since. Of steps that were started together, it takes those that the code
-     * has joined, or else all.
+     * Registers code that runs if the execution fails or is cancelled. Compensations run in reverse order and cannot be
+     * cancelled. One that throws parks the execution.
+     *
+     * <p>Register a compensation right after the step that it undoes. A {@linkplain WorkflowExecution#retry() retry}
+     * runs the undone steps again under new idempotency keys: the last activity or child before this call, and those
+     * that the code has joined since that step began. If the last steps were started together, only the joined ones
+     * count as undone, or all if none was joined.
      *
      * @param undo workflow code, usually one activity call
      */
@@ -200,7 +203,10 @@ public interface WorkflowContext {
         throw new UnsupportedOperationException("publish");
     }
 
-    /** {@return whether the code repeats what an earlier replay has done} Never let it decide about a step. */
+    /**
+     * {@return whether the code is repeating what an earlier replay has done} The steps that the code makes must never
+     * depend on this value.
+     */
     default boolean replaying() {
         return false;
     }

@@ -32,10 +32,10 @@ public interface WorkflowExecution {
     List<HistoryEntry> history();
 
     /**
-     * Waits for the end.
+     * Waits until the execution has ended.
      *
      * @param limit the maximum time to wait
-     * @return the description at the end, or at the limit
+     * @return the description when the execution has ended or {@code limit} has passed
      * @throws InterruptedException if the thread is interrupted
      */
     WorkflowInfo await(Duration limit) throws InterruptedException;
@@ -77,7 +77,7 @@ public interface WorkflowExecution {
     /** Replays a parked execution, and tries a failed compensation again. It has no effect on another open one. */
     void resume();
 
-    /** {@return the description and the history with their values, which no class of the application is needed for} */
+    /** {@return the description and the history, with their values} No class of the application is needed. */
     default WorkflowDetails details() {
         throw new UnsupportedOperationException("details");
     }
@@ -88,16 +88,17 @@ public interface WorkflowExecution {
      * a new key. A child continues in the same way.
      *
      * @throws io.muster.ServiceException with {@code CONFLICT} if the execution cannot be retried; the text says why
-     * @throws io.muster.OverloadedException if the shard has a store, and its open work takes twice its limit
+     * @throws io.muster.OverloadedException if closed executions are kept in a store, and the shard's open work takes
+     *     twice {@code muster.shard.max-bytes}
      */
     default void retry() {
         throw new UnsupportedOperationException("retry");
     }
 
     /**
-     * Like {@link #retry()}, but runs all steps from one on again. Those that have succeeded are new effects with new
-     * keys; the others keep their keys. It starts earlier if a compensation has undone an earlier step. Signals that
-     * those steps had taken are delivered again, except that of the chosen step.
+     * Like {@link #retry()}, but runs all steps from {@code slot} on again. Those that have succeeded get new
+     * idempotency keys; the others keep theirs. The retry starts earlier if a compensation has undone an earlier step.
+     * Signals that the repeated steps had received are delivered again, except that of the step at {@code slot}.
      *
      * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs again
      */
@@ -106,8 +107,9 @@ public interface WorkflowExecution {
     }
 
     /**
-     * Like {@link #retry(int)}, but all steps from the slot on get new idempotency keys. Use it if a partner repeats a
-     * refusal for a key. A step whose answer was lost has its effect a second time.
+     * Like {@link #retry(int)}, but all steps from the slot on get new idempotency keys. Use it if an external system
+     * keeps returning its first refusal for a key. A step that took effect but whose answer was lost takes effect a
+     * second time.
      *
      * @param slot the {@linkplain HistoryEntry#slot slot} of the first step that runs anew
      */
@@ -139,7 +141,8 @@ public interface WorkflowExecution {
      * Runs a closed or parked execution again from the top, with its first input and a new run id.
      *
      * @throws io.muster.ServiceException with {@code CONFLICT} if the execution is active, or its input is not kept
-     * @throws io.muster.OverloadedException if the shard has a store, and its open work takes twice its limit
+     * @throws io.muster.OverloadedException if closed executions are kept in a store, and the shard's open work takes
+     *     twice {@code muster.shard.max-bytes}
      */
     default void restart() {
         throw new UnsupportedOperationException("restart");

@@ -1,7 +1,8 @@
 package io.muster.service.workflow;
 
 /**
- * The event that an execution was parked. The node that parked it fires it, at most once. With CDI, observe it.
+ * The event that an execution was parked. The node that parked the execution fires the event at most once. A CDI bean
+ * can observe it.
  *
  * @param type the name of its workflow
  * @param key its key

@@ -37,8 +37,8 @@ public record WorkflowSearch(
         /** {@link WorkflowExecution#retry()}, for failed and parked executions. */
         RETRY,
         /**
-         * {@link WorkflowExecution#cancel}, for open executions. One that has had a cancellation gets none, unless it
-         * is parked.
+         * {@link WorkflowExecution#cancel}, for open executions. One that was cancelled before is skipped, unless it is
+         * parked.
          */
         CANCEL,
         /** {@link WorkflowExecution#terminate}, for open executions. */

@@ -54,7 +54,7 @@ public final class ChangeSource
     private final CommandHandler handler;
     private final List<Feed> feeds;
     private final EventOutbox outbox = new EventOutbox();
-    // The events of one bulk write share an index; applier only.
+    // The index and ordinal of the latest event. The events of a bulk write share an index. Applier only.
     private long index;
     private int ordinal;
 
@@ -96,7 +96,7 @@ public final class ChangeSource
                             new TopicCommand.Event(position, feed.type.encodeEvent(event)));
                 }
             } catch (CommandRejectedException e) {
-                // The write has changed the state already, so it cannot be refused.
+                // The event is dropped: the write has already changed the state, so it cannot be refused.
                 Driver.LOG.log(
                         Level.ERROR,
                         ServiceCodes.EVENT_NOT_ENCODABLE + " topic '" + feed.topic + "' misses an event of entry "

@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request of a producer to one node. It carries messages and refusals for the subscribers that the producer knows
- * there, and the response lists the current subscribers. A repetition delivers nothing twice.
+ * A producer's request to one node. It carries messages and close reasons for the subscribers that the producer knows
+ * on that node. The response lists the current subscribers. A repeated request delivers nothing twice.
  *
- * @param incarnation differs at each start of the producer's node, when its sequence numbers begin again
+ * @param incarnation changes whenever the producer's node starts, which restarts its sequence numbers
  */
 record ChannelExchange(String from, long incarnation, String topic, String type, List<Part> parts) {
     static final String TOPIC = "muster-topics-channels";
@@ -28,10 +28,10 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
     }
 
     /**
-     * The first unacknowledged messages of a connected channel, or the reason of a terminated one.
+     * The part of a request for one subscriber: its oldest unacknowledged messages, or why its channel has ended.
      *
-     * @param connection differs each time that a channel connects, so a subscriber notices an end that it has missed
-     * @param interrupted whether the channel was connected before, of which the subscriber may have heard nothing
+     * @param connection changes whenever the channel connects, so that the subscriber can detect a missed disconnection
+     * @param interrupted whether the channel had an earlier connection, which the subscriber may not know of
      */
     record Part(
             long subscriber,
@@ -41,9 +41,9 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
             @Nullable CloseReason ended) {}
 
     /**
-     * A subscriber, with the last sequence number that it has accepted and the free places in its buffer.
+     * A subscriber's answer: the last sequence number that it has accepted, and the free places in its buffer.
      *
-     * @param progress what its application has taken; null from a release that does not tell
+     * @param progress what the application has taken from that buffer; null from a Muster release that does not send it
      */
     record Credit(
             long subscriber,
@@ -53,18 +53,18 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
             @Nullable Progress progress) {}
 
     /**
-     * What an application has taken from the buffer of its subscriber.
+     * How far the application has read the buffer of a subscriber.
      *
-     * @param sequence the last sequence number of the producer that asks
-     * @param count the number of messages of all senders
+     * @param sequence the sequence number of the last message taken from the requesting producer
+     * @param count the number of messages taken, from all senders
      */
     record Progress(long sequence, long count) {}
 
     /**
-     * The response.
+     * The response, with a credit for each current subscriber.
      *
-     * @param ended the last credits of the request's subscribers that have ended; null from a release that does not
-     *     tell
+     * @param ended the final credits of those subscribers in the request that have ended; null from a Muster release
+     *     that does not send them
      */
     record Credits(List<Credit> all, @Nullable List<Credit> ended) {
         static final TypeCodec<Credits> CODEC = ServiceCodecs.of(Credits.class);

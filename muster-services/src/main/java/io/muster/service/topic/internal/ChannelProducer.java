@@ -32,7 +32,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link TopicProducer}. Its driver admits subscribers and moves the buffers. Thread-safe. */
+/** Implements {@link TopicProducer}. Its driver thread connects subscribers and sends messages. Thread-safe. */
 final class ChannelProducer<T> implements TopicProducer<T> {
     private static final Duration FLUSH = Duration.ofSeconds(5);
     private static final Duration AFTER_FLUSH = Duration.ofSeconds(2);
@@ -218,7 +218,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
         }
         waiting.complete(true);
         lost.forEach(this::report);
-        // An interrupt that the application's code has left would end the driver.
+        // Clears any interrupt that the application's code has left, because it would end the driver.
         Thread.interrupted();
         if (done) {
             end();
@@ -238,7 +238,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
                         .containsAll(claim.getValue()));
     }
 
-    /** Keeps one link for each member, and takes the responses. */
+    /** Keeps one link for each current member, and processes the responses that have arrived. */
     private void follow(Set<String> members, long now) {
         members.forEach(
                 id -> links.computeIfAbsent(id, added -> new ProducerLink(hub.node(), id, options, givenUp::add)));
@@ -278,7 +278,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
             return CloseReason.NOT_ALLOWED;
         }
         if (closing != null) {
-            // A subscriber that lacks messages must not take the end for an orderly one.
+            // A disconnected subscriber may lack messages, so its channel must not end as an orderly close.
             if (!channel.meter().isConnected()) {
                 return Objects.requireNonNullElse(channel.meter().reason(), CloseReason.NOT_FOUND);
             }
@@ -289,7 +289,10 @@ final class ChannelProducer<T> implements TopicProducer<T> {
                 : CloseReason.NO_CAPACITY;
     }
 
-    /** A close waits for each subscriber that makes progress, unless the node stops. */
+    /**
+     * Returns why a closing producer gives up on a channel with unsent messages, or null to keep waiting. It waits
+     * while the subscriber makes progress, unless the node stops.
+     */
     private @Nullable CloseReason flushRefusal(OutgoingChannel channel, long now) {
         if (now - flushUntil < 0) {
             return null;
@@ -346,7 +349,7 @@ final class ChannelProducer<T> implements TopicProducer<T> {
                     break;
                 }
             }
-            // A driver that is stuck in the application's code must not keep the topic's name.
+            // Frees the topic for a new producer, even if the driver is stuck in the application's code.
             hub.remove(topic, this);
         }
     }

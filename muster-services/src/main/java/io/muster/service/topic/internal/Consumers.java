@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The durable consumers of this node. Each campaigns for a lock, so the bound on campaigns applies. Thread-safe. */
+/** The durable consumers of this node. Each counts against the limit on lock campaigns. Thread-safe. */
 final class Consumers {
     private final LockService locks;
     private final HandlerScope scope;

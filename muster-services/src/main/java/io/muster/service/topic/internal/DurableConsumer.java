@@ -63,7 +63,7 @@ final class DurableConsumer<T> {
         return lockName(topic.name(), name);
     }
 
-    /** The length keeps the names apart, whatever characters they contain. */
+    /** Returns the name of a consumer's lock. The topic's length makes it unique even if a name has a slash. */
     static String lockName(String topic, String consumer) {
         return "muster-consumer/" + topic.length() + "/" + topic + "/" + consumer;
     }
@@ -77,7 +77,7 @@ final class DurableConsumer<T> {
         CompletableFuture<Void> lost = held.lost();
         var unused = lost.thenRun(wakeup::signal);
         try {
-            // The first look is linearizable, because this replica may be behind.
+            // The first pass skips the local check and reads linearizably, because this replica may be behind.
             for (boolean more = true; !lost.isDone(); ) {
                 try {
                     more = (more || group.local(this::hasWork)) && deliver(held, interrupted);
@@ -97,7 +97,8 @@ final class DurableConsumer<T> {
                             newer.lacking());
                     Waits.done(group.host(), lost, Driver.IDLE);
                     if (waiting.ableMembers().containsKey(lockName())) {
-                        // The node campaigns again, behind the other candidates.
+                        // Another member can read the message. This node releases the lock and campaigns again, behind
+                        // the other candidates.
                         held.close();
                         return;
                     }
@@ -155,7 +156,7 @@ final class DurableConsumer<T> {
                 handle(page, handled);
                 progress.end();
                 if (interrupted.getAsBoolean()) {
-                    // The handler may have answered the interrupt by returning, with its work half done.
+                    // The message does not count as handled: an interrupted handler may return early.
                     break;
                 }
                 handled++;
@@ -190,7 +191,8 @@ final class DurableConsumer<T> {
         } catch (Throwable e) {
             throw new HandlerFailure(page.offset(position), UserFailures.unlessCrash(e));
         } finally {
-            // An interrupt that the handler leaves behind would end this loop. The loss of the lock ends it anyway.
+            // Clears any interrupt that the handler has left, which would end the consumer's loop. If the lock was
+            // lost, the loop ends anyway.
             Thread.interrupted();
         }
     }

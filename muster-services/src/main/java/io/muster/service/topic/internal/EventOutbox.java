@@ -24,7 +24,7 @@ final class EventOutbox {
     /** A topic, and the name of the type of its messages. */
     record Target(String topic, String type) {}
 
-    /** A part of a snapshot. */
+    /** An event with its target, as a snapshot stores it. */
     record Saved(Target target, Event event) {
         static TypeCodec<Saved> codec() {
             return CODEC;
@@ -35,11 +35,11 @@ final class EventOutbox {
             new TreeMap<>(Comparator.comparing(Target::topic).thenComparing(Target::type));
     private volatile long bytes;
 
-    // The events that were removed while a backup waits. Its copy of the topics may lack them.
+    // The events removed while a backup is pending. The backup's copy of the topics may lack them.
     private final List<Saved> retained = new ArrayList<>();
     private boolean retaining;
 
-    /** Starts or stops to keep removed events for {@link #copy}. */
+    /** Sets whether removed events are kept for {@link #copy}. */
     synchronized void retain(boolean wanted) {
         retaining = wanted;
         if (!wanted) {
@@ -49,7 +49,7 @@ final class EventOutbox {
 
     synchronized void add(Target target, Event event) {
         ArrayDeque<Event> queue = queues.computeIfAbsent(target, unused -> new ArrayDeque<>());
-        // The repair of a diverged replica applies entries again.
+        // Ignores duplicates, which arise when the repair of a diverged replica applies entries again.
         if (queue.isEmpty() || queue.getLast().position().compareTo(event.position()) < 0) {
             queue.add(event);
             bytes += size(event);
@@ -68,7 +68,7 @@ final class EventOutbox {
         return List.copyOf(queues.keySet());
     }
 
-    /** Removes the events up to a position, and returns the first of the others. */
+    /** Removes the events up to and including {@code relayed}, and returns the next batch of the rest. */
     synchronized List<Event> after(Target target, EventPosition relayed) {
         ArrayDeque<Event> queue = Objects.requireNonNullElseGet(queues.get(target), ArrayDeque::new);
         while (!queue.isEmpty() && queue.getFirst().position().compareTo(relayed) <= 0) {

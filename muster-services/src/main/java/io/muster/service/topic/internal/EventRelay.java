@@ -18,11 +18,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Moves the events of one group from its outbox to their topics. Only the group's leader sends; all nodes trim. */
+/**
+ * Moves the events of one group from its outbox to their topics. Only the group's leader sends them. Every node removes
+ * the delivered events from its own outbox.
+ */
 final class EventRelay {
     private static final Duration WHILE_WAITING = Duration.ofMillis(100);
 
-    /** The most by which the encoded length of a byte string grows with its content. */
+    /** The most bytes by which the length prefix of an encoded byte string can grow. */
     private static final int LENGTH_BYTES = 4;
 
     private final ServiceGroup<TopicCommand, TopicReply> topics;
@@ -87,7 +90,7 @@ final class EventRelay {
         return next;
     }
 
-    /** A topic that has refused is asked once a second, however often new events wake the relay. */
+    /** Returns whether to send now. After a refusal the relay waits a second, even if new events wake it. */
     private boolean mayTry(EventOutbox.Target target) {
         Long retryAt = refused.get(target.topic());
         return retryAt == null || retryAt - topics.host().nanoTime() <= 0;
@@ -97,11 +100,11 @@ final class EventRelay {
         return "the change stream from group " + source + " to topic '" + target.topic() + "'";
     }
 
-    /** The failure of one topic must not hold up the others. */
+    /** Sends one batch, and returns whether it was accepted. A failure does not hold up the other topics. */
     private boolean trySend(EventOutbox.Target target, EventPosition relayed) {
         try {
-            // A read is refused while a switch between releases may still drop the writes that this replica has
-            // replayed.
+            // Uses a read of the group, which is refused while a switch of releases may still drop the writes that this
+            // replica has replayed.
             List<TopicCommand.Event> events =
                     group.read(Consistency.LOCAL, Driver.IDLE, () -> outbox.after(target, relayed));
             return !events.isEmpty() && send(target, events);

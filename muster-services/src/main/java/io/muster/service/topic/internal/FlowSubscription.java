@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the messages of a receiver to a {@link Flow.Subscriber} on demand. One thread makes all signals. */
+/** Passes the messages of a receiver to a {@link Flow.Subscriber} on demand, all on one thread. */
 final class FlowSubscription<T> implements Flow.Subscription {
     private final TopicReceiver<T> receiver;
     private final HandlerScope scope;
@@ -74,7 +74,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         CompletableFuture<CloseReason> closed = receiver.closed().toCompletableFuture();
         var unused = closed.thenRun(wakeup::signal);
         while (true) {
-            // The subscriber's code may have left the flag set.
+            // Clears any interrupt that the subscriber's code has left.
             Thread.interrupted();
             while (demand.get() == 0 && !closed.isDone()) {
                 wakeup.await(Driver.IDLE);

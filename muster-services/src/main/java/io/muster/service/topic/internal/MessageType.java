@@ -32,7 +32,7 @@ public record MessageType<T>(
         @Nullable StoredPlace place) {
     static final int BYTES_MAX = 256 << 10;
 
-    /** The names of a topic and a consumer are joined to the name of a lock. */
+    /** The maximum length of a topic or consumer name. Both become part of the name of the consumer's lock. */
     private static final int NAME_MAX = 100;
 
     /** Returns the message type, or throws {@link IllegalArgumentException} with the reason. */
@@ -47,9 +47,9 @@ public record MessageType<T>(
         return new MessageType<>(TypeNames.of(boxed), codec, builds, null);
     }
 
-    /** Returns this type as that of a durable topic, which is refused if this build would misread its messages. */
+    /** Returns this type bound to a durable topic. Its use fails if this build would misread that topic. */
     MessageType<T> storedIn(String topic) {
-        // The stored name covers a type that includes no class of the application.
+        // A type without application classes needs no such check, because its stored name identifies it.
         return codec.outlines().isEmpty()
                 ? this
                 : new MessageType<>(name, codec, builds, StoredPlace.of("topic<" + name + "> '" + topic + "'", codec));
@@ -68,7 +68,7 @@ public record MessageType<T>(
         return encode(message, codec::encode);
     }
 
-    /** Encodes an event in apply, where every release must accept the same values. */
+    /** Encodes an event during apply. Any sorted collection is accepted, as all releases must act alike. */
     Bytes encodeEvent(T event) {
         return encode(event, codec::encodeInAnyOrder);
     }

@@ -13,10 +13,10 @@ import java.util.List;
 record Offsets(List<Jump> jumps) {
     static final Offsets NONE = new Offsets(List.of());
 
-    /** Beyond this number, the jumps before the oldest message are dropped. */
+    /** The number of jumps above which those that precede the oldest message are dropped. */
     private static final int KEPT = 64;
 
-    /** The offset of the message at a position, and thereby of those after it. */
+    /** From {@code position} on, offsets count up from {@code offset}. */
     record Jump(long position, long offset) {}
 
     long offset(long position) {

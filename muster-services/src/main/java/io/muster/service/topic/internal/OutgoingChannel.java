@@ -24,7 +24,10 @@ final class OutgoingChannel {
     private final ProducerOptions options;
     private final ArrayDeque<ChannelExchange.Item> buffer = new ArrayDeque<>();
 
-    /** The messages in the subscriber's buffer, which bounds them. The sink gets them if the subscriber drops them. */
+    /**
+     * The messages that wait in the subscriber's buffer, whose size bounds this queue. They go to the sink as
+     * undelivered if the subscriber drops them.
+     */
     private final ArrayDeque<ChannelExchange.Item> accepted = new ArrayDeque<>();
 
     private long bytes;
@@ -65,7 +68,7 @@ final class OutgoingChannel {
         return buffer.size() >= options.buffer() || bytes >= BYTES_MAX;
     }
 
-    /** Only {@code publish}, which never waits, adds to a full buffer. */
+    /** Returns whether the buffer holds twice its limit. Only {@code publish} adds to a full buffer. */
     boolean isOverflowing() {
         return bytes >= 2 * BYTES_MAX;
     }
@@ -74,7 +77,10 @@ final class OutgoingChannel {
         return isFull() && hasStalledFor(options.maxLag());
     }
 
-    /** Only the subscriber's answers count, so a delay of the network or of the producer is not held against it. */
+    /**
+     * Returns whether the subscriber has made no progress for {@code time}. This is measured up to its latest answer,
+     * so a delay of the network or of the producer does not count.
+     */
     boolean hasStalledFor(Duration time) {
         return Duration.ofNanos(answeredAt - progressAt).compareTo(time) >= 0;
     }
@@ -84,7 +90,7 @@ final class OutgoingChannel {
         return progressAt;
     }
 
-    /** Returns whether the application has yet to take a message. */
+    /** Returns whether any message has not been taken by the subscriber's application yet. */
     boolean hasPending() {
         return !buffer.isEmpty() || !accepted.isEmpty();
     }

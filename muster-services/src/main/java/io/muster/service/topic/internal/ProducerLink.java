@@ -59,7 +59,7 @@ final class ProducerLink {
         return channels.values();
     }
 
-    /** Returns whether an exchange has ended, so that the subscribers of a reachable node are known. */
+    /** Returns whether at least one exchange has ended. If the node is reachable, its subscribers are known. */
     boolean wasAsked() {
         return asked;
     }
@@ -87,7 +87,7 @@ final class ProducerLink {
         }
     }
 
-    /** Ends the channel of a subscriber that is gone or silent, so that the fate of its buffer is unknown. */
+    /** Ends the channel of a subscriber that is gone or silent. Its buffered messages count as undelivered. */
     void lose(OutgoingChannel channel) {
         channel.giveUpAccepted(sink(CloseReason.NOT_FOUND));
         terminate(channel, CloseReason.NOT_FOUND);
@@ -133,7 +133,7 @@ final class ProducerLink {
         }
     }
 
-    /** Begins an exchange if one is due, and returns the nanoseconds until the next may be. */
+    /** Begins an exchange if one is due, and returns the nanoseconds to wait before the next call. */
     long send(long now, Function<List<ChannelExchange.Part>, ChannelExchange> request, Runnable onResponse) {
         if (response != null) {
             return IDLE_NANOS;
@@ -154,7 +154,7 @@ final class ProducerLink {
         return IDLE_NANOS;
     }
 
-    /** A channel that has sent moves to the end, so that all get their share of the requests. */
+    /** Builds the parts of the next request. A channel that sends messages moves to the end, for fairness. */
     private List<ChannelExchange.Part> parts() {
         List<ChannelExchange.Part> parts = new ArrayList<>();
         long budget = failed ? 0 : Math.min(512 << 10, node.config().limits().frameSize() / 4);

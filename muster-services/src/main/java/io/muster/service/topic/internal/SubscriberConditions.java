@@ -121,7 +121,7 @@ final class SubscriberConditions {
         Thread.interrupted();
     }
 
-    /** The application's stages must not delay the other conditions. */
+    /** Completes a condition on a new thread, so that the application's stages do not delay the others. */
     private void settle(Condition condition, Runnable completion) {
         if (open.remove(condition)) {
             node.host().start("muster-condition", completion);

@@ -19,7 +19,7 @@ sealed interface TopicCommand {
     /** Creates a consumer's checkpoint if it has none. */
     record Join(String topic, String type, String consumer) implements TopicCommand {}
 
-    /** Moves a checkpoint if it is still at {@code from}, so that a former holder cannot undo a seek. */
+    /** Moves a checkpoint only if it is still at {@code from}, so that a late commit cannot undo a seek. */
     record Commit(String topic, String consumer, long from, long to) implements TopicCommand {}
 
     record Seek(String topic, String consumer, long offset) implements TopicCommand {}
@@ -34,7 +34,7 @@ sealed interface TopicCommand {
     @Added(level = Levels.LARGE_EVENTS)
     record Upgrade() implements TopicCommand {}
 
-    /** Carries the bytes from {@code at} of an event that exceeds one command. The last piece relays the event. */
+    /** One piece, from byte {@code at}, of an event too large for a command. The last piece appends the event. */
     @Added(level = Levels.LARGE_EVENTS)
     record Piece(String topic, String type, String source, Event part, int at, boolean last, long totalMax)
             implements TopicCommand {}

@@ -185,7 +185,7 @@ public final class TopicModule implements ServiceModule, Topics {
         }
     }
 
-    /** Returns whether a node runs each durable consumer, by topic and name. */
+    /** Returns the status of each durable consumer, including the node that runs it, by topic and name. */
     public List<TaskStatus> consumers(Consistency level) {
         Map<String, String> byLock = new LinkedHashMap<>();
         running()

@@ -95,7 +95,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                 return TopicReply.refused(Kind.FULL, "the table of " + TOPICS_MAX + " topics");
             }
             state.topics.put(name, new Topic(type, 0, 0, 0, Retention.DEFAULT));
-            // The lost entries may have created this topic too.
+            // The entries that a recovery has lost may have created this topic too, and used its offsets.
             skipLostOffsets(name);
         }
         TopicReply reply = change.get();
@@ -138,7 +138,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         if (state.bytes() + size > totalMax) {
             removeHandled(name, context.time());
         }
-        // Nothing else is removed unless that makes enough room.
+        // Finds the oldest messages that must go. They are removed only if that makes enough room.
         long missing = Math.max(topic.bytes() + size - max, state.bytes() + size - totalMax);
         long keep = topic.first();
         for (long limit = missing > 0 ? removableBelow(name, topic, false) : keep;
@@ -163,7 +163,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         return TopicReply.done(state.offsets(name).offset(topic.next()));
     }
 
-    /** Makes room under the shared bound: removes what all consumers of the other topics have handled. */
+    /** Makes room under the limit for all topics: trims from each other topic what all its consumers have handled. */
     private void removeHandled(String except, Instant now) {
         for (String name : state.topicsWithConsumers()) {
             Topic topic = state.topics.require(name);
@@ -214,7 +214,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         return TopicReply.DONE;
     }
 
-    /** Returns the first position that the policy protects. */
+    /** Returns the position below which the topic's retention policy allows messages to be removed. */
     private long removableBelow(String name, Topic topic, boolean byAge) {
         if (topic.retention().policy() == Retention.Policy.TRIM) {
             return topic.next();
@@ -302,7 +302,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         context.publish(new Changed(seek.topic()));
     }
 
-    /** The positions of change streams stay, so that no event is relayed twice. */
+    /** Deletes a topic. The positions of its change streams stay, so that no event is relayed twice. */
     private TopicReply delete(String name) {
         Topic topic = state.topics.find(name);
         if (topic == null) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicated state of the durable topics, and its queries. The rows hold positions; see {@link Offsets}. */
 final class TopicTables {
-    /** What a message is counted as, besides its bytes. */
+    /** The bytes that each message counts for, in addition to its value. */
     static final int OVERHEAD = 128;
 
     private static final int PAGE_BYTES = 1 << 20;
@@ -76,7 +76,7 @@ final class TopicTables {
         bytes += (after == null ? 0 : after.bytes) - (before == null ? 0 : before.bytes);
     }
 
-    /** Returns the size of all topics; on any thread. */
+    /** Returns the size of all topics in bytes. Any thread may call it. */
     long bytes() {
         return bytes;
     }
@@ -95,7 +95,7 @@ final class TopicTables {
         return last == null ? EventPosition.START : last;
     }
 
-    /** Returns the refusal of a use with another type, or null. */
+    /** Returns a refusal if the topic exists with another message type, and otherwise null. */
     @Nullable
     TopicReply otherType(String name, String type) {
         Topic topic = topics.find(name);

@@ -40,17 +40,20 @@ final class TransientHub {
 
     private static final int SUBSCRIBERS_MAX = 10_000;
 
-    /** Each producer may have one request open to each member, of the 1,000 that all services share. */
+    /**
+     * The most producers on a node. Each may have one request open to each member, and all services share a limit of
+     * 1,000 open requests.
+     */
     private static final int PRODUCERS_MAX = 256;
 
     record Message(String topic, String type, Bytes value) {
-        /** What it takes in a queue and in a request, at most. */
+        /** Returns an upper bound on the bytes that this message takes in a queue or a request. */
         int size() {
             return value.size() + 3 * (topic.length() + type.length()) + 64;
         }
     }
 
-    /** The body of a request. A release without streams neither sends nor reads its origin. */
+    /** The body of a request. A Muster release without streams neither sends nor reads {@code from}. */
     record Batch(List<Message> messages, @Nullable String from) {
         static final TypeCodec<Batch> CODEC = ServiceCodecs.of(Batch.class);
     }
@@ -78,14 +81,14 @@ final class TransientHub {
     TransientHub(MusterNode node, HandlerScope scope) {
         this.scope = scope;
         this.node = node;
-        // Short enough that the numbers of subscribers stay exact in JSON.
+        // Subscriber ids are derived from this value, so it has only 50 bits to keep them exact in JSON.
         this.incarnation = 1
                 + new SplittableRandom(
                                 node.host().clock().millis() ^ node.host().nanoTime())
                         .nextLong(1L << 50);
         this.maintenance = Driver.forUserCode(node.host(), "muster-topic-channels");
         this.conditions = new SubscriberConditions(this, node);
-        // The handlers end with the node.
+        // These request handlers are never removed; they end with the node.
         node.requests().serve(REQUEST_TOPIC, body -> {
             Batch batch = Objects.requireNonNull(Batch.CODEC.decode(body));
             batch.messages.forEach(message -> deliver(batch.from, message));

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * only while messages wait. Thread-safe.
  */
 final class TransientSubscriber<T> implements TopicReceiver<T> {
-    /** A published message cuts a subscriber off if the oldest of a full buffer has waited this long. */
+    /** A published message cuts off a subscriber with a full buffer if its oldest message is this old. */
     private static final long LAG_NANOS = 1_000_000_000L;
 
     private static final int BYTES_MAX = 16 << 20;
@@ -46,7 +46,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     private final class Source {
         final ChannelMeter meter = new ChannelMeter(hub.node(), ChannelStatus.Direction.INCOMING);
         long heardAt = host.nanoTime();
-        // Unlike a publisher, a producer is heard also while it has no message.
+        // Whether the node sends through a producer, which makes contact even when it has no message.
         boolean producer;
         long incarnation;
         long connection;
@@ -71,7 +71,10 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     private long bytes;
     private long taken;
 
-    /** The waiting messages that no producer has sent. A producer keeps the buffer full without harm. */
+    /**
+     * The number of waiting messages that did not come from a producer. Only these can cut the subscriber off, because
+     * a producer may keep the buffer full without harm.
+     */
     private int published;
 
     private @Nullable CloseReason endWhenEmpty;
@@ -106,7 +109,10 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         return sources.computeIfAbsent(node, added -> new Source());
     }
 
-    /** A node of a release without streams does not say who it is, so only an unrestricted subscriber takes it. */
+    /**
+     * Returns whether this subscriber accepts messages from a node. A Muster release without streams sends no node id
+     * (null), and only an unrestricted subscriber accepts its messages.
+     */
     private boolean wants(@Nullable String node) {
         return options.source().map(only -> only.equals(node)).orElse(true)
                 && (options.producers().equals(SubscriberOptions.DEFAULT.producers())
@@ -147,7 +153,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         }
     }
 
-    /** Takes this subscriber's part of an exchange, if the producer knows it yet, and returns the answer. */
+    /** Processes this subscriber's part of a request, which is null if the producer does not know it yet. */
     ChannelExchange.Credit exchange(ChannelExchange request, ChannelExchange.@Nullable Part part) {
         boolean wanted = wants(request.from());
         CloseReason reason = !wanted ? CloseReason.NOT_ALLOWED : part == null ? null : part.ended();
@@ -178,14 +184,14 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
                 id, wanted, source.accepted, free(), new ChannelExchange.Progress(source.taken, taken));
     }
 
-    /** Returns what this subscriber, which has ended, has taken from the sender of a request. */
+    /** Returns the final credit of this ended subscriber for the sender of a request, if it knows the sender. */
     synchronized Optional<ChannelExchange.Credit> lastCredit(ChannelExchange request) {
         return Optional.ofNullable(sources.get(request.from()))
                 .filter(source -> source.incarnation == request.incarnation())
                 .map(source -> credit(source, false));
     }
 
-    /** Follows the producer's connection, and returns whether an earlier one has ended without notice. */
+    /** Records the producer's current connection, and returns whether an earlier one has ended unnoticed. */
     private boolean missedAnEnd(Source source, ChannelExchange request, ChannelExchange.@Nullable Part part) {
         boolean restarted = source.incarnation != request.incarnation();
         boolean wasConnected = source.connection != 0 && source.meter.isConnected();
@@ -294,7 +300,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
                 return type.decode(message.value());
             }
         } catch (Unreadable newer) {
-            // Nothing stores a transient message, so it cannot wait for another node.
+            // The message is skipped: it is not stored, so it cannot wait for a node that can read it.
             long skipped = unreadable.incrementAndGet();
             if (Long.bitCount(skipped) == 1) {
                 Driver.LOG.log(

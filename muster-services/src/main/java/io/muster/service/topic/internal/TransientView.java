@@ -73,7 +73,7 @@ record TransientView<T>(TransientHub hub, String name, MessageType<T> type) impl
         return hub.conditions().on(name, nodes);
     }
 
-    /** Members never send to a client, and keep the channels of members only. */
+    /** Throws on a client, because members never send to a client and keep only the channels of members. */
     private void requireMember(String action) {
         if (hub.node().config().client()) {
             throw new ServiceException(

@@ -134,7 +134,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         return started().problems().counts();
     }
 
-    /** Returns the callers' view. */
+    /** Returns the client that starts and inspects workflows. */
     public WorkflowClient workflows() {
         return started().workflows();
     }
@@ -154,7 +154,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         return started().schedules();
     }
 
-    /** Returns the code that this node has. */
+    /** Returns the catalog of the workflows and activities whose code this node has. */
     public WorkflowCatalog catalog() {
         return catalog;
     }

@@ -28,7 +28,10 @@ final class ActivityExceptions {
     private final List<Class<?>> declared;
     private final Map<Class<?>, FailureCodec> codecs = new ConcurrentHashMap<>();
 
-    /** What a copy needs besides class and message. The codec does not reach the fields of an SQL exception. */
+    /**
+     * What is needed to rebuild an exception, besides its class and message. The fields of an SQL exception are
+     * separate, because the codec cannot reach them.
+     */
     record Fields(Bytes encoded, @Nullable String sqlState, int errorCode) {}
 
     ActivityExceptions(Payloads payloads, Class<?> bean, Method method) {
@@ -60,7 +63,7 @@ final class ActivityExceptions {
         } catch (RuntimeException | LinkageError unencodable) {
             encoded = null;
         }
-        // Without its fields, the class and the shortened message still rebuild the exception.
+        // Drops fields that are too large or unencodable. Class and message suffice to rebuild the exception.
         Bytes own = encoded == null || encoded.length > ENCODED_MAX ? Bytes.EMPTY : Bytes.of(encoded);
         Fields fields = thrown instanceof SQLException sql && sql.getSQLState() != null
                 ? new Fields(own, Names.shown(sql.getSQLState(), SQL_STATE_MAX), sql.getErrorCode())
@@ -68,7 +71,7 @@ final class ActivityExceptions {
         return fault.withThrown(Bytes.of(FIELDS.encode(fields)));
     }
 
-    /** Returns a copy of a stored exception if the calling code expects it, and otherwise null. */
+    /** Rebuilds a stored exception if a catch clause of the calling code expects it; otherwise returns null. */
     @Nullable
     Exception expected(Fault fault) {
         Bytes thrown = fault.thrown();
@@ -95,7 +98,7 @@ final class ActivityExceptions {
         return copy;
     }
 
-    /** A class that narrows or presets its cause cannot take the recorded one, and shows it as suppressed. */
+    /** Sets the cause of a copy, or adds it as suppressed if the copy's class narrows or presets its cause. */
     private static void attach(Exception copy, @Nullable Throwable cause) {
         if (cause == null) {
             return;

@@ -156,7 +156,7 @@ public final class ActivityType implements RecordedArguments.Callee {
         return result;
     }
 
-    /** Returns the time that an attempt may take, after earlier attempts and delays have taken some. */
+    /** Returns the timeout of the next attempt, given the time that earlier attempts and delays have taken. */
     public Duration timeout(Duration elapsed) {
         Duration total = options.limits().totalTimeout();
         return total.isZero()
@@ -167,7 +167,7 @@ public final class ActivityType implements RecordedArguments.Callee {
     /** Returns the failure of an attempt that has exceeded its timeout. */
     public TimeoutException timedOut(Duration limit) {
         TimeoutException late = new TimeoutException("the attempt did not finish within " + limit);
-        // The frames would be the engine's.
+        // The stack trace would show only the engine's frames.
         late.setStackTrace(new StackTraceElement[0]);
         return late;
     }
@@ -215,7 +215,7 @@ public final class ActivityType implements RecordedArguments.Callee {
         try {
             return Payloads.encode(resultLabel, () -> result.encode(value));
         } catch (ServiceException e) {
-            // A retry would repeat the effect, and fail in the same way.
+            // Fails the step without a retry, which would repeat the effect and fail in the same way.
             throw new WorkflowFailure(String.valueOf(e.getMessage()), e);
         }
     }
@@ -251,7 +251,7 @@ public final class ActivityType implements RecordedArguments.Callee {
                                 options.limits().noRetryOn().stream().anyMatch(type -> type.isInstance(cause)));
     }
 
-    /** Returns what a call returns inside {@code WorkflowContext.start}. */
+    /** Returns the dummy result that a call of this activity yields inside {@code WorkflowContext.start}. */
     @Nullable
     Object placeholder() {
         return placeholder;
@@ -263,7 +263,7 @@ public final class ActivityType implements RecordedArguments.Callee {
         try {
             var unused = builds.read(() -> arguments.decode(encoded.array()));
         } catch (MalformedValueException notNewer) {
-            // The attempt decodes the arguments, and fails.
+            // Ignored: the attempt decodes the arguments again, and reports the failure.
         }
     }
 

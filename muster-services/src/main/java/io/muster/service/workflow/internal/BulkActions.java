@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 public final class BulkActions {
     private static final int EXAMPLES_MAX = 100;
 
-    /** These concern one execution. Any other failure would also hit the next one, so it ends the call. */
+    /** The failures that concern only one execution. Any other would also hit the next, so it ends the call. */
     private static final Set<ServiceException.Reason> REFUSALS = Set.of(
             ServiceException.Reason.CONFLICT,
             ServiceException.Reason.CLOSED,

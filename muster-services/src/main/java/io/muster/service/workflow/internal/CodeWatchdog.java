@@ -15,7 +15,7 @@ final class CodeWatchdog {
     private final BiConsumer<Watch, Throwable> report;
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
 
-    /** The thread of one replay. */
+    /** Watches the thread of one replay. */
     final class Watch {
         final String type;
         final String key;
@@ -52,12 +52,12 @@ final class CodeWatchdog {
         this.report = report;
     }
 
-    /** Returns a watch of the calling thread, which has not started. */
+    /** Returns a watch for the calling thread. The caller must start it. */
     Watch watch(String type, String key) {
         return new Watch(type, key);
     }
 
-    /** Reports each overdue stretch of code once, and returns the time until the next look. */
+    /** Reports, once each, the replays that have stayed in workflow code too long. Returns the next delay. */
     Duration look() {
         long now = host.nanoTime();
         for (Watch watch : watches) {

@@ -9,14 +9,14 @@ import io.muster.service.internal.sql.SqlSteps;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
-/** The engines that the configuration asks for. */
+/** Selects the workflow engines from the configuration: the built-in one, and optionally Temporal. */
 public final class EngineChoice {
     private static final String TEMPORAL = "temporal";
 
     private final boolean startsOutside;
     private final @Nullable WorkflowEngineProvider provider;
 
-    /** Checks the configuration and finds the module, before the node starts. */
+    /** Checks the configuration and finds the Temporal module if it is needed, before the node starts. */
     public EngineChoice(MusterConfig config) {
         startsOutside = config.get(ServiceKeys.WORKFLOW_ENGINE).equals(TEMPORAL);
         boolean connects = config.get(ServiceKeys.TEMPORAL_TARGET).isPresent();

@@ -83,7 +83,7 @@ class ExecutionClient implements WorkflowExecution {
         return new StartWait(catalog.monitor().host(), pending, type, key);
     }
 
-    /** Returns whether a direct start has returned this object. */
+    /** Returns whether a start call has returned this handle, so that the execution is known to have started. */
     boolean started() {
         return false;
     }
@@ -204,7 +204,7 @@ class ExecutionClient implements WorkflowExecution {
         return slot;
     }
 
-    /** Returns the stored execution, unless it is a failed child. */
+    /** Returns the stored execution for a retry. Throws for a failed child, whose parent must be retried. */
     private StoredExecution repairable() {
         if (engine().find(type, key)
                 .filter(found -> BulkActions.isFailedChild(found.info()))

@@ -48,7 +48,7 @@ public record Fault(
     private static Fault detailed(Throwable wrapped, int causes, int textMax) {
         Throwable failure = StackTraces.unwrap(wrapped);
         Throwable cause = causes == 0 ? null : failure.getCause();
-        // The last place goes to the root cause, which says the most.
+        // If only one more cause can be stored, skips to the root cause, which is the most informative.
         for (int skipped = 0; causes == 1 && cause != null && cause.getCause() != null && skipped < 100; skipped++) {
             cause = cause.getCause();
         }

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, signals and asks executions with values in JSON. It checks each value against a class of the workflow's own
- * code before it sends anything, so a caller never chooses a class to load.
+ * Starts executions and sends them signals and requests, with values in JSON. It checks each value against a class of
+ * the workflow's own code before it sends anything, so a caller never chooses a class to load.
  */
 public final class JsonCalls {
     private static final int NAMES_SHOWN = 30;
@@ -78,7 +78,7 @@ public final class JsonCalls {
         return names;
     }
 
-    /** Starts an execution, or with a message signals it first. The input of a {@code Void} workflow may be empty. */
+    /** Starts an execution, with {@code signalWithStart} if there is a message. A {@code Void} input may be empty. */
     @SuppressWarnings("unchecked") // the codec of the class has decoded the input
     public WorkflowHandle<?> start(
             String type, String key, String input, StartOptions options, @Nullable Message message) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The names and classes of the signals and requests that one workflow receives. This class is thread-safe. */
 final class KnownSignals {
-    /** Code may compute a name for each execution, so only the latest ones are kept. */
+    /** The most signals remembered at run time. Code may compute a new name in each execution. */
     private static final int SEEN_MAX = 1000;
 
     private final Class<?> workflow;

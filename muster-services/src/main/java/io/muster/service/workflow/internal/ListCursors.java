@@ -41,7 +41,7 @@ public final class ListCursors {
         return new Position(parts[0], parts[1]);
     }
 
-    /** Returns the first of some executions; {@code more} tells that further ones follow them. */
+    /** Sorts executions and returns the first page. {@code more} is true if further ones follow the stream. */
     public static WorkflowPage first(Stream<WorkflowInfo> executions, int limit, boolean more) {
         List<WorkflowInfo> found = executions
                 .sorted(Comparator.comparing(WorkflowInfo::type).thenComparing(WorkflowInfo::key))
@@ -49,7 +49,7 @@ public final class ListCursors {
         return cut(found, limit, more, last -> last.type() + '\0' + last.key());
     }
 
-    /** Returns no parts if the text is no cursor. */
+    /** Splits a cursor into its parts. Returns an empty array if the text is not a cursor. */
     static String[] partsOf(String cursor) {
         return cursor.matches("[\\w-]+") && cursor.length() % 4 != 1
                 ? new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.UTF_8).split("\0", -1)

@@ -26,7 +26,10 @@ final class LogLimiter {
         this.host = host;
     }
 
-    /** Logs a warning, or at the debug level if its subject has had enough. The caller bounds the subjects. */
+    /**
+     * Logs a warning, or a debug line if the subject has used up its quota. Subjects are never forgotten, so the caller
+     * must bound their number.
+     */
     void warn(String subject, String text, @Nullable Throwable cause) {
         long suppressed = admit(subject);
         Driver.LOG.log(

@@ -102,7 +102,7 @@ public final class Payloads {
         return encoded;
     }
 
-    /** The name of its class goes with a signal, so one name can have signals of several classes. */
+    /** Returns the place of a signal. It includes the class, because one name can be used with several classes. */
     private StoredPlace signalPlace(String name, Class<?> type) {
         return signalTypes
                 .computeIfAbsent(type, same -> StoredPlace.of(name, signalCodec(type)))
@@ -180,7 +180,7 @@ public final class Payloads {
         try {
             return builds.<@Nullable Object>read(() -> codec.decode(bytes.array()));
         } catch (MalformedValueException e) {
-            // This fails again, with the message for the user.
+            // Decodes again, to throw the exception that has a message for the user.
             return decode(what, codec, bytes);
         }
     }
@@ -202,7 +202,7 @@ public final class Payloads {
         }
     }
 
-    /** Encodes a value by its class; {@code what} names it in messages. */
+    /** Encodes a value as a {@code Signal}, with the name of its class. {@code what} names it in errors. */
     Bytes typed(String what, Object value) {
         Class<?> type = classOf(value);
         Bytes encoded = encode(what, () -> signalCodec(type).encode(value));
@@ -258,7 +258,7 @@ public final class Payloads {
         }
     }
 
-    /** Returns the codec of the only class with a simple name that this node has sent or received, or null. */
+    /** Returns the codec of the sent or received class with this simple name, or null unless there is exactly one. */
     @Nullable
     TypeCodec<Object> knownCodec(String simpleName) {
         List<TypeCodec<Object>> found = signalCodecs.entrySet().stream()

@@ -37,7 +37,7 @@ public record RecordedArguments(
         return Bytes.hash64(encoded.array());
     }
 
-    /** Returns only what the comparison needs. */
+    /** Returns a copy without the value. The digest suffices to compare arguments. */
     public RecordedArguments withoutValue() {
         return new RecordedArguments(digest, code, null);
     }

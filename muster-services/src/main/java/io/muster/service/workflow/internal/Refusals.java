@@ -94,7 +94,7 @@ public final class Refusals {
                 "this attempt has timed out, or its execution or leader has ended: let this exception pass");
     }
 
-    /** Returns the exception for a request that its execution has closed over. */
+    /** Returns the exception for a request whose execution has closed without answering it. */
     public static ServiceException unanswered(String type, String key, String name) {
         return new ServiceException(
                 ServiceCodes.ENDED_WITHOUT_ANSWER,
