@@ -78,7 +78,7 @@ final class RunContext implements WorkflowContext {
         this.run = steps.run();
         this.now = run.started();
         this.watch = catalog.monitor().watchdog().watch(type.name(), run.key());
-        // The algorithm of this class is specified, so a newer JDK replays the same numbers.
+        // The algorithm of java.util.Random is specified, so a newer JDK replays the same numbers.
         this.random = new Random(run.seed());
     }
 
@@ -104,7 +104,7 @@ final class RunContext implements WorkflowContext {
         }
     }
 
-    /** Calls the engine, which may use the services that workflow code must not. */
+    /** Calls the engine. Meanwhile this thread may use the services that are forbidden to workflow code. */
     private <T> T engine(Supplier<T> call) {
         checkCaller();
         WorkflowThread.set(null);
@@ -117,7 +117,7 @@ final class RunContext implements WorkflowContext {
         }
     }
 
-    /** Calls a decoder, and unwinds the run if only a newer build can read the data. The code must not see that. */
+    /** Calls a decoder. If only a newer build can read the data, unwinds the run instead of failing the code. */
     <T extends @Nullable Object> T whole(Supplier<T> decoder) {
         try {
             return decoder.get();
@@ -235,7 +235,10 @@ final class RunContext implements WorkflowContext {
         return new ReplayAwareLogger(System.getLogger(type.codeClass().getName()), steps::replaying);
     }
 
-    /** Encodes the arguments of the next call, leniently if the first release has already accepted them. */
+    /**
+     * Encodes the arguments of the next call. Uses {@code lenient} only if {@code strict} fails and the first release
+     * of Muster has recorded the call.
+     */
     Bytes encode(String name, Supplier<Bytes> strict, Supplier<Bytes> lenient) {
         try {
             return strict.get();
@@ -431,7 +434,7 @@ final class RunContext implements WorkflowContext {
         started.forEach(Task::join);
     }
 
-    /** No activity that the code has started gets another attempt, because its effect would have to be undone. */
+    /** Starts the compensation phase. Started activities get no further attempt, which would need undoing. */
     void beginCompensation() {
         compensating = true;
         tell(steps::shield);

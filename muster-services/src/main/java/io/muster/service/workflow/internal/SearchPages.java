@@ -39,7 +39,7 @@ public final class SearchPages {
         }
     }
 
-    /** Returns the first millisecond that is not before a time, or a fallback for null. */
+    /** Returns a time in epoch milliseconds, rounded up, or {@code fallback} if it is null. */
     public static long millis(@Nullable Instant time, long fallback) {
         if (time == null) {
             return fallback;
@@ -65,7 +65,7 @@ public final class SearchPages {
         return last.compareTo(first) > 0 ? last : first;
     }
 
-    /** Returns the first of some executions; {@code more} tells that further ones follow them. */
+    /** Sorts executions and returns the first page. {@code more} is true if further ones follow the stream. */
     public static WorkflowPage first(Stream<WorkflowInfo> executions, int limit, boolean more) {
         return ListCursors.cut(
                 executions.sorted(Comparator.comparing(Position::of)).toList(),

@@ -31,7 +31,7 @@ final class SignalTypes {
         return MethodType.methodType(type).wrap().returnType();
     }
 
-    /** Returns the expected class, or the variant of it, that shares a present or former name with a signal. */
+    /** Returns the expected class or a permitted subclass whose current or former name matches the signal's type. */
     static Optional<Class<?>> named(Payloads.Signal sent, Class<?> expected) {
         return variants(expected)
                 .filter(variant -> names(variant).stream()
@@ -39,7 +39,7 @@ final class SignalTypes {
                 .findFirst();
     }
 
-    /** Returns whether both are numbers, so that the value decides: a literal {@code 5} is a valid {@code Long}. */
+    /** Returns whether a sent number may be read as the expected type if it fits, as {@code 5} for a {@code Long}. */
     static boolean convertible(String sent, Class<?> expected) {
         String wanted = boxed(expected).getSimpleName();
         return (INTEGERS.contains(sent) && (INTEGERS.contains(wanted) || FRACTIONS.contains(wanted)))

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /** Separates the application's frames and exceptions from those of containers, and stores stack traces as text. */
 final class StackTraces {
-    /** The frames nearest to the throw, and those nearest to the activity or workflow method. */
+    /** How many frames are kept: those nearest to the throw, and those nearest to the activity or workflow method. */
     private static final int TOP = 8;
 
     private static final int BOTTOM = 6;

@@ -26,7 +26,7 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
     private static final ExponentialBackoff POLL =
             ExponentialBackoff.doubling(Duration.ofMillis(5), Duration.ofMillis(500));
 
-    /** A call that waits for at most a time. */
+    /** A call that waits no longer than its limit. */
     interface Call<T> {
         T run(Duration limit) throws InterruptedException;
     }
@@ -34,7 +34,7 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
     /**
      * Runs a call once the start has been relayed.
      *
-     * @param late makes the exception for a start that is still in the outbox at the limit
+     * @param late creates the exception if the start is still in the outbox when {@code limit} has passed
      */
     <T, E extends Exception> T run(Duration limit, Call<T> call, Function<String, E> late)
             throws InterruptedException, E {
@@ -42,7 +42,7 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
             return Blocking.during(() -> call.run(limit));
         }
         long deadline = Waits.deadline(host, limit);
-        // Most executions exist, and a call for these must not depend on the database.
+        // Tries the call first: most executions exist, and a call for these must not depend on the database.
         if (!pending.mayReplace(type, key)) {
             try {
                 return Blocking.during(() -> call.run(limit));
@@ -60,7 +60,7 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
         return Blocking.during(() -> call.run(Waits.max(Duration.ZERO, Waits.left(host, deadline))));
     }
 
-    /** Returns the row of the start if it is still there at the deadline. */
+    /** Waits until the start has left the outbox. Returns its row if it is still there at the deadline. */
     private Optional<String> awaitRelay(PendingStarts starts, long deadline) throws InterruptedException {
         for (int polls = 1; ; polls++) {
             Optional<String> row;
@@ -78,7 +78,7 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
         }
     }
 
-    /** Returns the exception of a call that has no timeout to report. */
+    /** Returns the exception for a start that is still in the outbox, for calls that cannot throw a timeout. */
     static ServiceException notYet(String message) {
         return new ServiceException(ServiceCodes.NO_SUCH_EXECUTION, ServiceException.Reason.NOT_FOUND, message);
     }

@@ -31,13 +31,13 @@ public final class Starts {
     private final WorkflowEngine engine;
 
     /**
-     * An execution that a stored start has created, and that answers a repetition of this start without an effect.
+     * An execution that a stored start has created. Repeating that start finds it and has no effect.
      *
      * @param type the name of its type
      * @param key its key
      * @param runId its run id
      * @param job whether it is a job
-     * @param refusesRepetitionFor how long after its end it or its receipt does so
+     * @param refusesRepetitionFor how long after its end a repeated start is still recognized
      */
     public record Created(String type, String key, String runId, boolean job, Duration refusesRepetitionFor) {}
 
@@ -93,7 +93,10 @@ public final class Starts {
         }
     }
 
-    /** Engines compare bytes, and those of an equal input change when its class gains a field. */
+    /**
+     * Returns the existing execution if its decoded input is equal. Engines compare only bytes, which change when the
+     * input's class gains a field.
+     */
     private Optional<WorkflowEngine.Launched> sameStart(WorkflowType type, String key, Bytes input) {
         return engine.execution(type.name(), key)
                 .started()
@@ -124,7 +127,7 @@ public final class Starts {
                 stored.keyWindow() == StoredStart.GENERATED_KEY);
         try {
             WorkflowEngine.Launched launched = start(type, key, stored.input(), launch);
-            // The window of an execution that existed before may be almost over.
+            // Reports only a new execution, because the key window of an existing one may be almost over.
             if (launched.created() && mayReleaseKey(stored)) {
                 Duration window =
                         type.keyWindow() == 0 ? type.options().retention() : Duration.ofMillis(type.keyWindow());

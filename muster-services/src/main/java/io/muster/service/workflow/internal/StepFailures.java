@@ -15,7 +15,7 @@ final class StepFailures {
     /** The failed step behind each rebuilt exception of an activity. */
     private final IdentityHashMap<Throwable, ActivityFailedException> rebuilt = new IdentityHashMap<>(0);
 
-    /** Returns the activity's own exception if the code catches that, and otherwise the failure of the step. */
+    /** Returns the exception for a failed activity: its own if the code catches that, else the generic one. */
     Exception ofActivity(ActivityType activity, Fault fault, int attempts, int slot, boolean compensating) {
         var failure = new ActivityFailedException(activity.name(), fault.type(), fault.message(), attempts);
         failure.initCause(fault.recorded());
@@ -39,8 +39,9 @@ final class StepFailures {
     }
 
     /**
-     * Returns the failed step if the code has thrown an activity's own exception again, and otherwise the argument. A
-     * wrapper such as {@code UncheckedIOException} counts as that exception, unless it is a {@code WorkflowFailure}.
+     * If the code has rethrown an activity's own exception, returns the matching {@code ActivityFailedException};
+     * otherwise returns the argument. A wrapper such as {@code UncheckedIOException} counts as a rethrow, unless it is
+     * a {@code WorkflowFailure}.
      */
     Exception failedStep(Exception thrown) {
         Throwable inner = thrown;
@@ -54,7 +55,7 @@ final class StepFailures {
         return thrown;
     }
 
-    /** Returns the position of the step whose failure an exception is or has among its causes, or -1. */
+    /** Returns the position of the failed step that caused an exception, directly or indirectly, or -1. */
     int stepAmongCauses(Exception thrown) {
         Throwable inner = thrown;
         for (int depth = 0; inner != null && depth < WRAPPERS_MAX; depth++, inner = inner.getCause()) {

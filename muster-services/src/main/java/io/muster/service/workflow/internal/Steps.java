@@ -55,8 +55,8 @@ public interface Steps {
     Run run();
 
     /**
-     * Returns whether the first release has recorded the next call, whose arguments this release refuses. That release
-     * accepted sorted collections that lose their order.
+     * Returns whether the first release of Muster has recorded the next call. That release accepted sorted collections
+     * that lose their order when encoded, and this release refuses them as arguments.
      */
     boolean recordedByFirstRelease(String name);
 
@@ -92,7 +92,7 @@ public interface Steps {
      */
     void withdraw(int slot);
 
-    /** Tells that the code has returned. The engine unwinds the thread if the run must not end here. */
+    /** Reports that the code has returned. The engine unwinds the thread if the run must not end yet. */
     void returned();
 
     /**
@@ -133,14 +133,17 @@ public interface Steps {
     /** Answers a request, unless it has an answer. Every replay repeats the call. */
     void answer(String request, WorkflowEngine.Answer answer);
 
-    /** Tells that the code adds a compensation of its latest or of its next effect, and returns a number for it. */
+    /**
+     * Reports that the code has registered a compensation, and returns its number. {@code ofNext} is true if it undoes
+     * the next activity or child, and false if it undoes the latest.
+     */
     default int compensation(boolean ofNext) {
         return 0;
     }
 
-    /** Tells that the compensation with a number begins. It undoes its effect if it makes any step itself. */
+    /** Reports that a compensation begins. Its target counts as undone once the compensation makes a step. */
     default void undoing(int number) {}
 
-    /** Tells that the code has thrown; {@code slot} is the step among the causes of its exception, or -1. */
+    /** Reports that the code has thrown. {@code slot} is the failed step that caused the exception, or -1. */
     default void threw(int slot) {}
 }

@@ -19,7 +19,7 @@ public interface StoredExecution {
     /** Returns how the execution was started, or empty if the engine no longer has its input. */
     Optional<WorkflowEngine.Started> started();
 
-    /** Returns the execution when it is closed, or at the limit. */
+    /** Waits until the execution is closed or {@code limit} has passed, and returns it. */
     WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException;
 
     /** Returns the recorded steps of the execution. */
@@ -60,10 +60,13 @@ public interface StoredExecution {
     /** Deletes a closed execution. */
     void delete();
 
-    /** Returns a published value once it differs from the known one or is final, or at the limit. */
+    /** Waits until a published value differs from {@code known} or is final, for at most {@code limit}. */
     WorkflowEngine.Published published(String name, @Nullable Bytes known, Duration limit) throws InterruptedException;
 
-    /** Adds a request once for each key, which is also in its value, and returns its answer or null at the limit. */
+    /**
+     * Adds a request once for each idempotency key, and returns its answer, or null after {@code limit}. The encoded
+     * value of the request must contain that key too.
+     */
     WorkflowEngine.@Nullable Answer request(WorkflowEngine.Message request, Duration limit) throws InterruptedException;
 
     /** Returns the history of the execution as text. */

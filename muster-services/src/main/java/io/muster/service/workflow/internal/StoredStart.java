@@ -32,7 +32,7 @@ public record StoredStart(
         SortedMap<String, String> context,
         long order,
         @Added(level = Levels.EVICTION) long keyWindow) {
-    /** Stands for the window of a key that Muster has generated, which no caller repeats. */
+    /** The {@code keyWindow} of a start whose key Muster has generated. No caller repeats such a key. */
     public static final long GENERATED_KEY = -1;
 
     /** The stored form of {@link StartOptions}. Times are in milliseconds, and 0 stands for none. */
@@ -92,7 +92,7 @@ public record StoredStart(
                 launch.generatedKey() ? GENERATED_KEY : type.keyWindow());
     }
 
-    /** Returns the form that a shard may store. Older nodes drop the window when they read a command. */
+    /** Returns this start as a shard may store it: without {@code keyWindow} while older nodes would drop it. */
     public StoredStart atLevel(int level) {
         return level >= Levels.EVICTION ? this : withKeyWindow(0);
     }

@@ -106,7 +106,10 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return implementations;
     }
 
-    /** Keeps the engine from running code while callers can already start executions, or ends the registration. */
+    /**
+     * With true, keeps the engine from running code; callers can already start executions. With false, ends the
+     * registration and lets the engine run code.
+     */
     public void hold(boolean value) {
         complete = !value;
         held = value;
@@ -147,7 +150,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         return found;
     }
 
-    /** Adds a workflow, or throws {@link IllegalArgumentException}. Without a window, keys last for the retention. */
+    /** Adds a workflow, or throws {@link IllegalArgumentException}. A null {@code keyWindow} means the retention. */
     public synchronized void add(
             Class<?> type, WorkflowOptions options, @Nullable Duration keyWindow, WorkflowType.Instances instances) {
         checkName("workflow", options.name(), workflows.keySet());

@@ -65,7 +65,7 @@ public final class WorkflowClient implements Workflows {
         return start(catalog.require(type), Names.check("workflow execution", key), input, options);
     }
 
-    /** Starts a workflow or a job, with a new key for null. The caller must know that the values have its types. */
+    /** Starts a workflow or a job. A null key is generated. The caller must ensure the input and result types. */
     public <O extends @Nullable Object> WorkflowHandle<O> start(
             WorkflowType type, @Nullable String key, @Nullable Object input, StartOptions options) {
         catalog.contexts().noteDirectCall(type.job() ? "enqueue" : "start");
@@ -94,7 +94,7 @@ public final class WorkflowClient implements Workflows {
         return new Handle<>(this, type, key, null);
     }
 
-    /** Returns the starts that need no handle. */
+    /** Returns the helper for stored and bulk starts, which return no handle. */
     public Starts starts() {
         return starts;
     }

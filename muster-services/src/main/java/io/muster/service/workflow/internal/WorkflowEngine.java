@@ -144,7 +144,7 @@ public interface WorkflowEngine {
     /** Returns the calls on an execution. Use the result at once: a later execution may be in another engine. */
     StoredExecution execution(String type, String key);
 
-    /** Like {@link StoredExecution#await}, for a run that the same call of the application has created. */
+    /** Like {@link StoredExecution#await}, for an execution that the current application call has just created. */
     default Snapshot awaitCreated(String type, String key, String runId, Duration limit) throws InterruptedException {
         return execution(type, key).await(limit);
     }
@@ -172,7 +172,7 @@ public interface WorkflowEngine {
     /** Returns why this node must not report that it is ready, or empty. */
     Optional<String> unready();
 
-    /** Stops the workers that the engine has of its own, and gives their work a grace. Callers can still use it. */
+    /** Stops the engine's own workers, which get {@code grace} to finish. Callers can still use the engine. */
     default void drain(Duration grace) {}
 
     /** Ends the engine's threads and connections. */

@@ -44,7 +44,7 @@ public final class WorkflowMonitor {
         this.log = new LogLimiter(node.host());
         int capacity = node.config().get(ServiceKeys.WORKFLOW_MAX_ACTIVITIES);
         this.driver = new Driver(node.host(), "muster-workflow-watchdog");
-        // A simulation runs one task at a time, and its course must not depend on the states of real threads.
+        // No throttle in a simulation, which runs one task at a time and must not depend on real thread states.
         boolean realTime = node.host().clock().equals(InstantSource.system());
         BurstThrottle throttle = realTime
                 ? new BurstThrottle(node.host(), node.config().get(ServiceKeys.WORKFLOW_BURST_ACTIVITIES), driver::wake)
@@ -76,12 +76,12 @@ public final class WorkflowMonitor {
         return node.telemetry().tracer();
     }
 
-    /** Returns a text that no other call on any node returns, and that is no valid idempotency key of a caller. */
+    /** Returns an id that is unique in the cluster, and that cannot equal a caller's idempotency key. */
     String newId() {
         return "\t" + node.id() + "/" + startedAt + "/" + lastId.incrementAndGet();
     }
 
-    /** Returns the time in microseconds, and a later one at each call, so that a caller's work keeps its order. */
+    /** Returns the time in microseconds, strictly increasing, so that queued work keeps its order. */
     long nextOrder() {
         long now = node.host().clock().millis() * 1000;
         return lastOrder.updateAndGet(last -> Math.max(last + 1, now));
@@ -91,7 +91,7 @@ public final class WorkflowMonitor {
         return watchdog;
     }
 
-    /** Only registered names become subjects and labels, which bounds their number. */
+    /** Returns the label of a workflow in metrics and logs. It is empty if unregistered, to bound their number. */
     private String label(String type) {
         return catalog.workflow(type) == null ? "" : type;
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A registered workflow: its options, its codecs and its code. This class is thread-safe. */
 public final class WorkflowType implements RecordedArguments.Callee {
-    /** Begins the name of the workflow of each job. */
+    /** The prefix of the workflow name of every job. */
     public static final String JOB_PREFIX = "job:";
 
     private final WorkflowCatalog catalog;
@@ -50,7 +50,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
         Ending with(Function<WorkflowCode<?, ?>, Ending> replay) throws Exception;
     }
 
-    /** Creates the workflow of a job if the type of its argument is given. */
+    /** Creates a workflow type. {@code argument} is the type of a job's argument, or null for a workflow. */
     WorkflowType(
             WorkflowCatalog catalog,
             Class<?> type,
@@ -85,7 +85,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
         this.type = type;
         this.signals = new KnownSignals(type);
         this.job = argument != null;
-        // A job's code is Muster's, and nothing is compared with it.
+        // A job needs no fingerprint: its workflow code is Muster's own, and is never compared.
         this.fingerprint = job ? 0L : null;
     }
 
@@ -165,7 +165,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
         return result;
     }
 
-    /** Returns whether two encoded inputs are equal values of today's input class. */
+    /** Returns whether two encoded inputs decode to equal values of the current input class. */
     boolean sameInput(Bytes one, Bytes other) {
         try {
             return input.digest(input.decode(one.array())) == input.digest(input.decode(other.array()));
@@ -219,12 +219,12 @@ public final class WorkflowType implements RecordedArguments.Callee {
     /** Decodes the input for the code. It may throw {@link Unreadable}. */
     @Nullable
     Object wholeInput(Bytes bytes) {
-        // The code goes on to write a result, and must not begin if it cannot.
+        // Checks for writing too, because the code must not begin if it could not write its result.
         catalog.payloads().beforeWrite(place);
         return catalog.payloads().decodeWhole(inputLabel, input, bytes);
     }
 
-    /** Returns why an input does not fit this code, unless it does or a newer build may have written it. */
+    /** Returns why this code cannot decode an input; empty if it can, or if a newer build may have written it. */
     public Optional<String> misfit(Bytes encodedInput) {
         try {
             var unused = wholeInput(encodedInput);

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * Finds out whether workflow code expects the exception of an activity or an {@link ActivityFailedException}.
  *
  * <p>One call can throw only one exception, and code may catch either. The compiler demands a clause for a declared
- * exception, and programs written for the first release catch {@code ActivityFailedException}. The clauses on the stack
- * therefore decide.
+ * exception, and programs written for the first release of Muster catch {@code ActivityFailedException}. The catch
+ * clauses on the stack therefore decide.
  */
 public final class CatchClauses {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
@@ -27,7 +27,8 @@ public final class CatchClauses {
     private CatchClauses() {}
 
     /**
-     * Returns whether the nearest clause that catches one of the two would miss an {@code ActivityFailedException}.
+     * Returns whether the code expects {@code thrown}: the nearest clause that catches it or an {@code
+     * ActivityFailedException} does not catch the latter.
      *
      * @param caller the class that has called the workflow's code
      * @param plumbing accepts the classes of Muster and of the container, whose clauses do not count
@@ -37,7 +38,7 @@ public final class CatchClauses {
                 .filter(frame ->
                         !Classes.isOfJdk(frame.getDeclaringClass()) && !plumbing.test(frame.getDeclaringClass()))
                 .flatMap(CatchClauses::caughtAt)
-                // The compiler writes these for try-with-resources, and they throw again.
+                // Skips Throwable: the compiler adds such clauses for try-with-resources, and they rethrow.
                 .filter(caught -> caught != Throwable.class)
                 .filter(caught -> caught.isAssignableFrom(thrown) || catchesFailedSteps(caught))
                 .findFirst()

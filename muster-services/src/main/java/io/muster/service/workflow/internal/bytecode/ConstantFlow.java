@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * of the JVM specification for the opcodes.
  */
 final class ConstantFlow {
-    /** By opcode: 4 plus the slots by which the stack grows, where that does not depend on an operand. */
+    /** One digit for each opcode: 4 plus its change of the stack size, unless that depends on an operand. */
     private static final String GROWTH = "4555555556655566555565656555556666555566665555343433333232333332222333"
             + "3222233331010111132555666432323232323232323232444433333332323245453344"
             + "55343444133113333332222222245433323234444444444544434433443345";
@@ -42,7 +42,7 @@ final class ConstantFlow {
     /** The argument in a slot of the method's own frame. */
     record Parameter(int slot) implements Value {}
 
-    /** The code around the method. */
+    /** The rest of the program, which supplies the values of fields and is told of calls. */
     interface Program {
         Set<Value> read(Use field);
 
@@ -97,7 +97,7 @@ final class ConstantFlow {
                 : Set.of(constant.isClass() ? new ClassName(constant.text()) : new Text(constant.text()));
     }
 
-    /** Earlier values stay, because the pass does not know whether this store is on every path. */
+    /** Adds to the possible values of a local. Earlier ones stay, because this store may not be on every path. */
     private void store(int slot) {
         locals.merge(slot, pop(1).getFirst(), ConstantFlow::union);
     }
@@ -112,7 +112,7 @@ final class ConstantFlow {
         grow(-receiver);
         grow(size - 1);
         if (receiver == 0 && field.name().equals("TYPE") && field.owner().startsWith("java/lang/")) {
-            // The compiler writes this for a literal such as int.class.
+            // The compiler turns a literal such as int.class into a read of Integer.TYPE.
             stack.add(Set.of(new ClassName(field.owner())));
         } else if (receiver == 0 && field.descriptor().equals("L" + field.owner() + ";")) {
             stack.add(Set.of(new EnumConstant(field.name())));
@@ -147,7 +147,7 @@ final class ConstantFlow {
         }
     }
 
-    /** The stack of an exception handler begins with a slot that the pass has not seen. */
+    /** Pops slots. A missing one is unknown: an exception handler begins with a slot that was never pushed. */
     private List<Set<Value>> pop(int slots) {
         List<Set<Value>> popped = new ArrayList<>();
         for (int i = 0; i < slots; i++) {

@@ -35,7 +35,7 @@ public final class ReceiveCalls {
     private final Map<Class<?>, ClassFile> classes = new LinkedHashMap<>();
     private final Map<String, Set<Value>> fields = new HashMap<>();
 
-    /** What each method that depends on its parameters receives, by name and descriptor. */
+    /** The methods that pass their own parameters to a receive call, by name and descriptor, with those calls. */
     private final Map<String, Set<Receive>> forwarders = new HashMap<>();
 
     private boolean grown = true;
@@ -47,7 +47,7 @@ public final class ReceiveCalls {
         this.found = found;
     }
 
-    /** Reports each pair at least once. */
+    /** Passes the name and class of each signal that a workflow receives to {@code found}, at least once. */
     public static void scan(Class<?> workflow, BiConsumer<String, Class<?>> found) {
         ReceiveCalls calls = new ReceiveCalls(workflow, found);
         calls.add(workflow, true);
@@ -59,7 +59,7 @@ public final class ReceiveCalls {
 
     private void add(Class<?> type, boolean needed) {
         boolean own = type.isAssignableFrom(workflow);
-        // A child workflow has signals of its own.
+        // Other workflow classes are skipped, because a child workflow has signals of its own.
         if (classes.size() >= CLASSES_MAX
                 || classes.containsKey(type)
                 || Classes.isOfJdk(type)
@@ -85,7 +85,7 @@ public final class ReceiveCalls {
             try {
                 new ConstantFlow(new Caller(type, method)).run(file.body(method));
             } catch (IOException unknownInstruction) {
-                // The method's signals become known when it runs.
+                // Skips the method. Its signals become known when it runs.
             }
         }
     }

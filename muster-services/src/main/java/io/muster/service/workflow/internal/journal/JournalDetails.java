@@ -63,7 +63,7 @@ final class JournalDetails {
                 run.extras().round());
     }
 
-    /** An activity has no row before its first outcome, so its heartbeat stands for it. */
+    /** Returns a stand-in row for an activity that has sent a heartbeat but has no outcome, and so no row, yet. */
     private Slot firstAttempt(Attachments.Checkpoint beat) {
         StepTrace trace = new StepTrace(
                 beat.time() - beat.attempt().millis(),

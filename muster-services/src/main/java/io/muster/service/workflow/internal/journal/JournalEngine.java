@@ -140,7 +140,7 @@ public final class JournalEngine implements WorkflowEngine {
         };
     }
 
-    /** Returns the exception for an execution that its shard does not have, or has only the receipt of. */
+    /** Returns the exception for an execution that is not in its shard, or of which only a receipt remains. */
     ServiceException missing(RunKey key) {
         return find(key.type(), key.key())
                 .filter(Snapshot::evicted)
@@ -195,7 +195,7 @@ public final class JournalEngine implements WorkflowEngine {
         return Optional.ofNullable(client.read(shard(key), Consistency.LINEARIZABLE, JournalQueries.FIND, key));
     }
 
-    /** Every state of the run lies within the application's call, so even a lagging replica answers linearizably. */
+    /** The run was created during the caller's call, so even a lagging replica gives a linearizable answer. */
     @Override
     public Snapshot awaitCreated(String type, String name, String runId, Duration limit) throws InterruptedException {
         RunKey key = new RunKey(type, name);
@@ -215,7 +215,7 @@ public final class JournalEngine implements WorkflowEngine {
 
     @Override
     public WorkflowPage search(WorkflowSearch search) {
-        // A wrong cursor must fail here, and not on another node.
+        // Validates the cursor, so that a wrong one fails on this node and not on another.
         SearchPages.after(search);
         Stream<WorkflowInfo> found = readAll(JournalQueries.SEARCH, search).flatMap(infos -> infos.infos().stream());
         return SearchPages.first(found, search.limit(), false);

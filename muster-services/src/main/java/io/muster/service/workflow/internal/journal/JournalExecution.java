@@ -91,8 +91,8 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     }
 
     /**
-     * A refusal in apply is kept under its idempotency key. All repetitions of a signal therefore use the same sequence
-     * of keys, and go on to the next one only after a refusal.
+     * The shard remembers a refusal under the write's idempotency key, so each try after a refusal needs a new key. The
+     * keys are derived from the caller's, so that all repetitions of a signal use the same sequence.
      */
     @Override
     public void signal(String signal, Bytes value, @Nullable String idempotencyKey) {
@@ -160,7 +160,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         return new RetryInspection(engine, client, key, slot, anew).inspect().steps();
     }
 
-    /** Cancels the selected ancestors first, which would otherwise fail because their child was cancelled. */
+    /** First cancels the ancestors that the search also selects, which a cancelled child would make fail. */
     @Override
     public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
         if (!client.awaitLevel(shard(), Levels.EVICTION)) {
@@ -174,7 +174,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             line.addFirst(above);
         }
         for (RunKey each : line) {
-            // An execution that closes after the cancellation of its parent has not refused.
+            // With ancestors the reply is ignored: their cancellation may already have closed this execution.
             if (line.size() == 1) {
                 engine.call(each, new JournalCommand.CancelOnce(each));
             } else if (client.awaitLevel(engine.shard(each), Levels.EVICTION)) {
@@ -258,7 +258,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             }
         }
         if (known == null || (known.answer() == null && standing.open())) {
-            // Only a wake-up: a replica that is behind may still show an earlier run under this key.
+            // The wait's result is ignored, because a lagging replica may show an earlier execution with this key.
             do {
                 client.await(
                         shard,
@@ -283,7 +283,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         return ExportedHistory.of(key, require(JournalQueries.COPY, key)).text();
     }
 
-    /** Refuses a signal that has no room, without a write. */
+    /** Checks with a read, and no write, that there is room for a signal. Throws if there is none. */
     private JournalQueries.SignalRoom admit(
             ShardId shard, String signal, Bytes value, @Nullable String idempotencyKey) {
         engine.sensitive().reportTo(shard);

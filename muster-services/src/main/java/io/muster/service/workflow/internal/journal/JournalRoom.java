@@ -24,7 +24,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     /** The room that a start or a signal needs besides its value. */
     static final int ROW_BYTES = 1000;
 
-    /** A trim frees more than it must, so that the next starts need none. */
+    /** The extra bytes that a trim frees, so that the next starts need no trim. */
     private static final int TRIM_BYTES = 64 << 10;
 
     /** Throws {@link OverloadedException} if a shard is full, or if one of some types is beyond its budget. */
@@ -37,8 +37,8 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     }
 
     /**
-     * Throws {@link OverloadedException} if a retry or a restart would move a body from the store to a shard whose open
-     * work takes twice its limit. A store can hold far more than the heap.
+     * Throws {@link OverloadedException} if a retry or a restart would move a closed execution from the store to the
+     * heap while the shard's open work takes twice its limit. The store can hold far more than the heap.
      */
     void forReopening(ShardId shard, RunKey key) {
         if (client.hasLevel(shard, Levels.EVICTION)
@@ -59,8 +59,8 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     }
 
     /**
-     * Returns what a step that starts a child must wait for, or null. It never waits for open executions, which may
-     * be waiting for it, and a compensation does not wait at all.
+     * If the step starts a child, returns the room or budget that it must wait for; otherwise null. It never waits for
+     * room that open executions use, because they may be waiting for it. A compensation never waits.
      */
     public @Nullable String lacking(Execution parent, JournalCommand.Progress step) {
         if (!(step instanceof JournalCommand.StartChild child) || parent.undoes()) {
@@ -72,7 +72,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
         try {
             usage = client.usage(shard, Consistency.LOCAL);
         } catch (MusterException unavailable) {
-            // The start is a letter, which waits for that shard without stopping the parent.
+            // The start is sent as a message, which waits for the child's shard without stopping the parent.
             return null;
         }
         if (usage.refused(bytes).stream().anyMatch(holder -> holder.type().equals(child.type()))) {
@@ -82,9 +82,9 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
         return usage.overfilled(bytes) ? "room in " + shard.name() + " (muster.shard.max-bytes) for a child" : null;
     }
 
-    /** Returns the budget that refuses one of some types, with the remedy. */
+    /** Returns a message with the remedy if the shard's budget refuses one of the types. */
     private Optional<String> exhaustedBudget(ShardId shard, Set<String> types, long bytes) {
-        // This replica may lack the deletions that its caller has just made.
+        // Confirms a local refusal linearizably, because this replica may lack the caller's latest deletions.
         return exhaustedBudget(shard, Consistency.LOCAL, types, bytes)
                 .flatMap(stale -> exhaustedBudget(shard, Consistency.LINEARIZABLE, types, bytes));
     }
@@ -104,9 +104,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
                         + ", or raise muster.shard.max-bytes=" + usage.limit() + ")");
     }
 
-    /**
-     * Throws {@link OverloadedException} if a shard is full. Below command level 4 it must be told to drop journals.
-     */
+    /** Throws {@link OverloadedException} if a shard is full. Below command level 4, first has it drop journals. */
     void require(ShardId shard, long bytes) {
         try {
             client.checkRoom(shard, bytes);
@@ -115,7 +113,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
                     && client.read(shard, Consistency.LOCAL, JournalQueries.DROPPABLE, true) != null) {
                 client.call(shard, new JournalCommand.Trim(bytes + TRIM_BYTES), client.options());
             }
-            // This replica may be behind.
+            // Catches up before the second check, because this replica may be behind.
             client.read(shard, Consistency.LINEARIZABLE, JournalQueries.DROPPABLE, true);
             client.checkRoom(shard, bytes);
         }

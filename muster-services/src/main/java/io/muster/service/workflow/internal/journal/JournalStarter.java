@@ -43,7 +43,7 @@ final class JournalStarter {
     private static final int BATCH_STARTS_MAX = 500;
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
-    /** More than a shard and a batch add to the commands in it. */
+    /** An upper bound on the bytes that the shard's envelope and the batch add to the starts in a command. */
     private static final int BATCH_OVERHEAD = 100;
 
     private final JournalEngine engine;
@@ -107,8 +107,8 @@ final class JournalStarter {
     }
 
     /**
-     * Offers a signal with a key to the present execution, before a start can replace it. A closed execution confirms
-     * a signal that it has taken earlier.
+     * Sends a signal that has an idempotency key to the existing execution, before a start can replace it. A closed
+     * execution confirms a signal that it has received earlier.
      *
      * @return null if no execution has the signal
      */
@@ -156,7 +156,8 @@ final class JournalStarter {
     }
 
     /**
-     * Leaves out the window of a key while older nodes would discard it, unless the key would then be free too early.
+     * Removes {@code keyWindow} from a start below command level 4, where older nodes would discard it. A window beyond
+     * the retention requires that level, because the key would otherwise be free too early.
      */
     private StoredStart forShard(ShardId shard, StoredStart start) {
         if (start.keyWindow() > start.retention()) {
@@ -174,7 +175,8 @@ final class JournalStarter {
     private WorkflowEngine.Launched startOnce(RunKey key, StoredStart start, WorkflowEngine.Launch launch) {
         ShardId shard = engine.shard(key);
         checkRoom(start, key.key());
-        // The context must not fail a start, so it is left out while an older member would drop it.
+        // Below command level 2 the call context is left out instead of failing the start. An older member would drop
+        // it.
         boolean level2 =
                 launch.context().isEmpty() ? client.level(shard) >= Levels.JOBS_AND_RETRIES : client.awaitLevel2(shard);
         boolean absent = !level2 && client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
@@ -194,7 +196,7 @@ final class JournalStarter {
         try {
             checkRoom(batches, starts);
         } catch (OverloadedException full) {
-            // The call may repeat one that has filled the queue, and then only its other starts need room.
+            // This call may repeat one that has filled the queue, so only the executions that are absent need room.
             List<Integer> absent = IntStream.range(0, keys.size())
                     .filter(i -> {
                         RunKey key = new RunKey(starts.get(i).type(), keys.get(i));

@@ -96,7 +96,10 @@ final class RetryInspection {
         return this;
     }
 
-    /** Lower levels give new keys to all steps that run again, and wait neither for children nor for schedules. */
+    /**
+     * Returns whether a retry needs command level 4. Lower levels give new idempotency keys to all steps that run
+     * again, and wait neither for children nor for schedules.
+     */
     private boolean needsLevel4(Execution run, RetryPlan plan) {
         ScheduleRef schedule = run.extras().given().schedule();
         return (schedule != null && schedule.waits() && run.state().closed())
@@ -111,7 +114,7 @@ final class RetryInspection {
     }
 
     private void add(RunKey key, RetryPlan plan, boolean ended) {
-        // A child that still compensates records what it undoes.
+        // Only a closed execution is refused: a child that is still compensating records what it undoes.
         if (ended && plan.lacksUndoneSteps()) {
             throw Refusals.unfit(
                     key.type(),

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Describes the failures and receipts of each shard as a budget, with the times for which their types keep them. */
 public final class ShardBudgets {
-    /** Taken for a type whose code this node lacks. */
+    /** The retention that is assumed for a type whose code this node lacks. */
     private static final Duration DEFAULT_RETENTION =
             WorkflowOptions.named("any").retention();
 

@@ -96,7 +96,7 @@ public final class Verifier {
         }
         Set<String> clean = new TreeSet<>(engine.catalog().names());
         List<WorkflowMismatch> first = new ArrayList<>();
-        // An execution that is parked already must not stop the update that fixes another one.
+        // Parked executions are skipped, so that they do not block a deployment that fixes another one.
         replayAll(List.of(WorkflowState.RUNNING, WorkflowState.WAITING), found -> {
             if (found.warning() || hasNewerBuild(found.type())) {
                 return;
@@ -121,7 +121,10 @@ public final class Verifier {
         return FIRST_LOOK;
     }
 
-    /** What a newer build has left behind must not stop a rollback. Its executions wait, and are reported. */
+    /**
+     * Returns whether a newer build of a workflow is known. A mismatch is then tolerated, so that it does not block a
+     * rollback. The executions of that build wait, and are reported.
+     */
     private boolean hasNewerBuild(String type) {
         return engine.catalog()
                 .waiting()
@@ -188,7 +191,7 @@ public final class Verifier {
         }
     }
 
-    /** Like {@link #replay}, but what would wait for another build is a difference too. */
+    /** Like {@link #replay}, but also reports an execution that would have to wait for another build. */
     private @Nullable String replayStrictly(RunKey key, JournalTables.Copy copy) {
         WorkflowType type = engine.catalog().workflow(key.type());
         int version = copy.execution().origin().spec().version();

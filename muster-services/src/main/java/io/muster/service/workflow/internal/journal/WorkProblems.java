@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the failed and parked executions in this node's shards. It counts all, and reads only the latest. */
 public final class WorkProblems implements ProblemSource {
-    /** The executions of a shard whose failures are read. Its types share them, so that a flood hides no other type. */
+    /** The most failures read from one shard. The workflow types share this number, so that none hides another. */
     private static final int SAMPLE = 100;
 
-    /** How long a sample stands for a shard whose numbers of failures have not changed. */
+    /** How long a shard's sample is reused while its numbers of failures do not change. */
     private static final Duration REUSE = Duration.ofSeconds(30);
 
     private final PartClient<JournalState, JournalCommand, JournalReply> client;
@@ -46,7 +46,7 @@ public final class WorkProblems implements ProblemSource {
 
     private record Sample(List<WorkflowSearch.Count> counts, List<Problem> problems, long expires) {}
 
-    /** Creates the search of some shards. */
+    /** Creates the source of problems for the given shards. */
     public WorkProblems(PartClient<JournalState, JournalCommand, JournalReply> client, List<ShardId> shards) {
         this.client = client;
         this.shards = shards;
@@ -115,13 +115,13 @@ public final class WorkProblems implements ProblemSource {
         return found;
     }
 
-    /** Returns the cause of an execution's failure as the list has it, wherever its shard is. */
+    /** Returns the cause of an execution's failure as the list of problems shows it. Its shard may be remote. */
     public String causeOf(WorkflowInfo info) {
         ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, info.type(), info.key());
         return causeOf(info, client.read(shard, Consistency.LOCAL, JournalQueries.COPY, keyOf(info)));
     }
 
-    /** The text of a failed activity ends at its own exception. Only the stored fault has the root. */
+    /** The failure text ends at the activity's own exception, so the root cause comes from the stored fault. */
     private static String causeOf(WorkflowInfo info, JournalTables.@Nullable Copy copy) {
         Fault fault = copy == null ? null : copy.execution().fault();
         Fault root = fault == null ? null : fault.cause();

@@ -53,7 +53,7 @@ public final class WorkflowTelemetry {
         return state.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Only registered names become labels, which bounds their number. */
+    /** Increments a counter. Only registered workflow names become labels, which bounds their number. */
     private void count(String metric, String type, @Nullable WorkflowState state) {
         String label = catalog.workflow(type) == null ? "" : type;
         counters.computeIfAbsent(new Series(metric, label, state), series -> telemetry.counter(series.name()))
@@ -90,7 +90,7 @@ public final class WorkflowTelemetry {
                 .increment();
     }
 
-    /** Marks the start in the trace of the execution, which is the caller's if that has one. */
+    /** Records the start as a span in the execution's trace, which is the caller's trace if there is one. */
     void linkStart(RunKey key, UUID runId, Map<String, String> context) {
         span(key, runId, context, "muster.workflow.start").end(null);
     }

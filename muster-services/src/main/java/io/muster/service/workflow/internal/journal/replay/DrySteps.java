@@ -127,7 +127,7 @@ public final class DrySteps extends ReplaySteps {
         boolean cutOff =
                 execution().state() == WorkflowState.TERMINATED && row != null && row.phase() == Slot.Phase.CANCELLED;
         if (cutOff) {
-            // The termination has ended this step, and the code never saw that.
+            // The termination has cancelled this step. The code never saw that outcome, so the replay stops.
             throw suspend();
         }
         if (row != null && row.done()) {
@@ -152,7 +152,7 @@ public final class DrySteps extends ReplaySteps {
         return park("the code needs " + lacking);
     }
 
-    /** Such a run waits for another leader, and is never parked here. */
+    /** Stops without parking: a run with unreadable data waits for a leader that can read it. */
     @Override
     public Error stall(Unreadable data) {
         unreadablePart = data.part();

@@ -30,7 +30,7 @@ final class Observations {
     private int firstCancelled = -1;
     private int cancelledAt = -1;
 
-    /** A cancellation by the code, with the numbers of earlier steps and of earlier cancellations. */
+    /** A step's cancellation by the code, with how many steps and how many cancellations preceded it. */
     private record Withdrawal(int calls, int number) {}
 
     /** Notes the start of an activity or a child.  */
@@ -49,7 +49,8 @@ final class Observations {
         } else if (!row.result().withdrawn()) {
             cancelled(slot, calls);
         }
-        // A loop may poll for signals without end, and a retry keeps such a wait unless it is the failed step.
+        // Signal waits are not recorded, because a loop may poll without end. A retry keeps such a wait unless it is
+        // the failed step.
         if (row.kind() != HistoryEntry.Kind.SIGNAL) {
             seenAt.putIfAbsent(slot, calls);
         }
@@ -77,7 +78,7 @@ final class Observations {
         }
     }
 
-    /** Returns where a cancelled child continues for a retried parent: where it first saw a cancellation. */
+    /** Returns where a cancelled child continues if its parent is retried: where it first saw a cancellation. */
     Extras.@Nullable RetryPoint pointOfCancellation(int calls) {
         return point(firstCancelled, cancelledAt < 0 ? calls : cancelledAt, Integer.MAX_VALUE);
     }
@@ -96,8 +97,9 @@ final class Observations {
     }
 
     /**
-     * Returns what a retry must know after the code has thrown, or null if that is too much to store. Without a step
-     * among the causes, the latest failure is the cause unless the code has since begun another effect.
+     * Returns the retry point after the code has thrown, or null if it is too large to store. If no step caused the
+     * exception ({@code causeSlot} is -1), the latest failed step counts as the cause, unless the code has since
+     * started another activity or child.
      */
     Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls, boolean atLevel4) {
         int failed = causeSlot >= 0 ? causeSlot : lastEffect < lastFailureSeenAt ? lastFailure : -1;

@@ -29,7 +29,7 @@ import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What a live and a dry replay share: they number the calls, compare each with the journal, and unwind. */
+/** The base of live and dry replays. It numbers the calls, compares each with the journal, and unwinds. */
 public abstract class ReplaySteps implements Steps {
     protected static final String CANCELLED_WHILE_PARKED = "it was cancelled while parked";
 
@@ -79,7 +79,7 @@ public abstract class ReplaySteps implements Steps {
     /** Returns the command level, which decides the commands that may be added. */
     protected abstract int level();
 
-    /** Lets a call without a row repeat a step from before a retry, if there is one. Returns its row then, or null. */
+    /** If a call without a row matches a step from before a retry, repeats it and returns its row; else null. */
     protected abstract @Nullable Slot repeat(
             int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked);
 
@@ -92,7 +92,7 @@ public abstract class ReplaySteps implements Steps {
     /** Gives up the open steps and records where the code has stopped. */
     protected abstract void cutAt(int calls);
 
-    /** Reports that the compensations begin, or have undone an earlier step. */
+    /** Reports that the compensations have begun, or that they have undone a further step. */
     protected abstract void compensating(Extras.Compensations compensations);
 
     protected final int length() {
@@ -153,7 +153,7 @@ public abstract class ReplaySteps implements Steps {
         return mismatched;
     }
 
-    /** Treats the cancellation of a run that no node can continue as that of a parked run. */
+    /** Makes this replay treat the run as cancelled while parked, because no node can continue it. */
     public final void abandon() {
         abandoned = true;
     }
@@ -191,7 +191,7 @@ public abstract class ReplaySteps implements Steps {
         matched = next;
         int slot = next++;
         Execution.Cut cut = execution().cut();
-        // Whatever the code does now, the recorded compensations are those of its first calls.
+        // The run was cancelled while parked at this point. Its compensations cover only the earlier calls.
         if (cut != null && slot >= cut.from() && shieldedAt < 0) {
             throw park(CANCELLED_WHILE_PARKED);
         }
@@ -277,7 +277,10 @@ public abstract class ReplaySteps implements Steps {
         return activity(type, arguments);
     }
 
-    /** Returns whether the code may use a result before its commit. No task has the step, so no {@code any} sees it. */
+    /**
+     * Returns whether the code may use a step's result before it commits. Only a directly awaited step qualifies,
+     * because it has no task that an {@code any} could see.
+     */
     protected final boolean mayRunAhead(int slot, String queue) {
         return slot == pureAt
                 && (queue.isEmpty() || workflow.job())
@@ -453,13 +456,18 @@ public abstract class ReplaySteps implements Steps {
         }
     }
 
-    /** Returns whether the code is cut off wherever it stops. Compensations that have begun are never begun again. */
+    /**
+     * Returns whether the run was cancelled while parked, so that it compensates from wherever its code stops.
+     * Compensations that have begun are never begun again.
+     */
     protected final boolean cancelledWhileParked() {
         Execution row = execution();
         return abandoned || row.cut() != null || (row.cancel() == Execution.Cancel.FORCED && !row.compensating());
     }
 
-    /** Returns whether a cancellation would cut the code off, and so could give a compensation a second key. */
+    /**
+     * Returns whether the cancellation of a parked run is refused, as it could repeat a compensation under a new key.
+     */
     public final boolean cancellationRefused() {
         return cancelledWhileParked()
                 && execution().cut() == null
@@ -469,13 +477,14 @@ public abstract class ReplaySteps implements Steps {
 
     /** Returns whether an earlier release may have begun compensations without recording that. */
     private boolean mayHaveUnrecordedCompensations() {
-        // Command level 1 marks no compensation, so its unreached activities may be some.
+        // Command level 1 does not mark compensations, so any activity that the code has not reached may be one.
         if (IntStream.range(matched, length())
                 .mapToObj(this::recorded)
                 .anyMatch(row -> row != null && row.kind() == HistoryEntry.Kind.ACTIVITY && row.arguments() == null)) {
             return true;
         }
-        // Levels 2 and 3 mark the first compensation only with its outcome. The same code would reach it again.
+        // Levels 2 and 3 mark the first compensation only when it has an outcome. Unchanged code would reach it again,
+        // so only changed code is at risk.
         Slot last = length() == 0 ? null : recorded(length() - 1);
         RecordedArguments made = last == null ? null : last.arguments();
         return last != null
@@ -490,7 +499,7 @@ public abstract class ReplaySteps implements Steps {
         Extras.Compensations begun = execution().extras().compensations();
         boolean stopped = shieldedAt < 0 && (!unwound || parked != null);
         if (stopped && execution().forcedToCompensate() && begun != null && undone.hasAll(begun)) {
-            // The compensations go on in their positions, and so with their keys.
+            // The compensations continue at their recorded positions, and so keep their idempotency keys.
             next = begun.firstSlot();
             parked = null;
             unwound = false;

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 final class UndoneSteps {
     private final List<Target> targets = new ArrayList<>();
 
-    /** The activities and children, and those of them that have started without a wait since the preceding one. */
+    /** The activities and children. {@code together} has those that began with no wait after the previous one. */
     private final BitSet effects = new BitSet();
 
     private final BitSet together = new BitSet();
     private final BitSet joined = new BitSet();
 
-    /** What the code has joined since the latest effects began, except for earlier effects that have failed. */
+    /** The steps joined since the latest activities or children began, except earlier steps that have failed. */
     private BitSet joinedSince = new BitSet();
 
     private int firstOfLatest;
@@ -56,7 +56,8 @@ final class UndoneSteps {
     }
 
     /**
-     * Registers a compensation of the latest effects: those that the code has joined, or else all. Returns its number.
+     * Registers a compensation for the latest activities and children, and returns its number. It undoes those that the
+     * code has joined, or all if it has joined none.
      */
     int ofLatest() {
         BitSet slots = (BitSet) joinedSince.clone();
@@ -101,7 +102,7 @@ final class UndoneSteps {
         return true;
     }
 
-    /** Returns the compensations so far, given the position of their first step. */
+    /** Returns what the compensations have undone so far. {@code firstSlot} is the position of their first step. */
     Extras.Compensations report(int firstSlot, boolean atLevel4) {
         return new Extras.Compensations(
                 firstSlot,
@@ -110,7 +111,7 @@ final class UndoneSteps {
                 atLevel4 ? targets.size() : 0);
     }
 
-    /** Returns whether the code has registered as many compensations as it had when some began. */
+    /** Returns whether the code has registered as many compensations as when the recorded ones began. */
     boolean hasAll(Extras.Compensations begun) {
         return begun.registered() > 0 && begun.registered() == targets.size();
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * checkpoints. It also has the sensitive fields that any node has reported, so that every node can mask them.
  */
 public final class Attachments {
-    /** The answered requests of one execution whose keys are remembered. */
+    /** The most answered requests that one execution remembers. */
     static final int ANSWERS_MAX = 1000;
 
     private static final int UNANSWERED_MAX = 2 * WorkflowEngine.SIGNALS_MAX;
@@ -78,7 +78,7 @@ public final class Attachments {
         }
     }
 
-    /** What a closed execution keeps of all this, and the signals that it never read. */
+    /** The attachments that a closed execution keeps, and the signals that it never read. */
     public record Kept(
             Annex annex,
             List<Request> requests,
@@ -150,7 +150,7 @@ public final class Attachments {
         return Objects.requireNonNullElse(annexes.find(key), Annex.NONE);
     }
 
-    /** Sets values. Those of earlier runs that the code has not set again give way if the limits require it. */
+    /** Stores published values. If the limits require it, removes older values that are not in {@code values}. */
     void publish(RunKey key, SortedMap<String, Bytes> values) {
         Annex annex = annex(key);
         SortedMap<String, Bytes> all = new TreeMap<>(annex.published());

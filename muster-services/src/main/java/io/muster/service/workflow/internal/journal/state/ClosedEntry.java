@@ -6,13 +6,13 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the heap holds of a closed execution.
+ * The index entry of a closed execution, which is always on the heap.
  *
- * @param lane what it shares with the executions that leave in the same order
+ * @param lane its group of executions that expire in order
  * @param size the size of its body
  * @param slimSize that size without the journal; 0 if the execution has closed below command level 4
- * @param body its row and its journal, or null if they are the blob
- * @param listed false for the form of command level 1
+ * @param body its row and its journal, or null if they are in the store under {@code blob}
+ * @param listed false if it is stored in the form of command level 1, without data for searches
  */
 record ClosedEntry(
         RunKey key,
@@ -36,10 +36,10 @@ record ClosedEntry(
     private static final int LISTING_BYTES = 80;
 
     /**
-     * The executions with equal terms. They expire in the order in which they have closed.
+     * A group of executions with equal {@code Terms}. They expire in the order in which they have closed.
      *
      * @param journal whether their bodies have steps or details to drop
-     * @param rank that of the terms, or an assumed one
+     * @param rank the eviction rank from {@code terms}, or an assumed one if that is null
      * @param terms null for executions that have closed below command level 4
      */
     record Lane(boolean journal, Terms.Rank rank, @Nullable Terms terms) {
@@ -51,13 +51,13 @@ record ClosedEntry(
                                 Comparator.comparingLong(Terms::retention).thenComparingLong(Terms::keyWindow)));
     }
 
-    /** Returns the log time of the end, or 0 if only the body tells it. */
+    /** Returns the log time at which the execution closed, or 0 if only its body has that time. */
     long closed() {
         Terms terms = lane.terms();
         return terms == null ? 0 : expires - terms.retention();
     }
 
-    /** Returns the counted bytes besides the body. */
+    /** Returns the bytes that count against the shard's limit, without the body. */
     long indexBytes() {
         return INDEX_BYTES + key.key().length() + (listed ? LISTING_BYTES + SearchIndex.weight(item.attributes()) : 0);
     }

@@ -75,7 +75,7 @@ public final class ClosedRuns extends Rows {
         volatile @Nullable List<ClosedEntry> entries;
     }
 
-    /** The allowance is the replicated number of body bytes that do not count against the shard's limit. */
+    /** {@code allowance} is the replicated number of body bytes that do not count against the shard's limit. */
     ClosedRuns(ClosedStore store, String group, Counter allowance, SearchIndex search) {
         this.search = search;
         this.store = store;
@@ -97,7 +97,7 @@ public final class ClosedRuns extends Rows {
         return sizes.bodyBytes();
     }
 
-    /** Queries run on many threads at once, so this adds no set. */
+    /** Returns the keys in a state. It never adds a missing map, because queries run on many threads at once. */
     NavigableSet<RunKey> inState(WorkflowState state) {
         TreeMap<RunKey, ClosedEntry> entries = byState.get(state);
         return entries != null ? entries.navigableKeySet() : Collections.emptyNavigableSet();
@@ -127,7 +127,10 @@ public final class ClosedRuns extends Rows {
         return Objects.requireNonNull(BODIES.decode(row(entry).body().array()));
     }
 
-    /** The store has no checksums, and a damaged value must reach neither a caller nor a snapshot. */
+    /**
+     * Loads the row of an entry. It verifies a body from the store, which has no checksums, so that damage reaches
+     * neither a caller nor a snapshot.
+     */
     private Row row(ClosedEntry entry) {
         Bytes body = entry.body() != null
                 ? entry.body()
@@ -176,7 +179,8 @@ public final class ClosedRuns extends Rows {
             if (copy.slots().isEmpty()) {
                 throw tooLarge;
             }
-            // Command level 1 puts no bound on the results of parallel steps, and an exception would halt the replica.
+            // Drops the journal, because an exception would halt the replica. A journal can be this large because
+            // command level 1 does not bound the results of parallel steps.
             add(key, copy.withoutJournal(), listed, terms);
             return;
         }
@@ -264,7 +268,7 @@ public final class ClosedRuns extends Rows {
         return !captures.isEmpty();
     }
 
-    /** Returns whether smaller bodies would lower the weight. */
+    /** Returns whether the bodies exceed the allowance, so that shrinking one would make room in the shard. */
     boolean bodiesCount() {
         return sizes.bodyBytes() > allowance.value();
     }
@@ -282,7 +286,7 @@ public final class ClosedRuns extends Rows {
         return before - bodyBytes();
     }
 
-    /** Returns the least of the executions that are first in some lanes, or null. */
+    /** Returns the least, by {@code order}, of the first executions of the wanted lanes, or null. */
     @Nullable
     ClosedEntry first(Predicate<ClosedEntry.Lane> wanted, Comparator<ClosedEntry> order) {
         ClosedEntry least = null;
@@ -309,7 +313,7 @@ public final class ClosedRuns extends Rows {
         return all;
     }
 
-    /** The order of expiry is nearly that of the blobs, so the store is read sequentially. */
+    /** Writes the rows in order of expiry. The blobs have nearly that order, so the store is read sequentially. */
     @Override
     protected Consumer<Packer> freeze() {
         if (store.onDisk()) {

@@ -9,10 +9,13 @@ import java.util.TreeMap;
 final class ClosedSizes {
     private final Sum all = new Sum();
 
-    /** What eviction frees once each result is old enough. */
+    /** The bytes that eviction can free once all results are old enough. */
     private final Sum evictable = new Sum();
 
-    /** What stays of that while a result is too young, by the second of the end. It has only the last minute. */
+    /**
+     * The evictable bytes that must stay while their results are too young, by the second in which the execution
+     * closed. It covers only the last minute.
+     */
     private final TreeMap<Long, Sum> young = new TreeMap<>();
 
     private final Map<String, Sum> failures = new HashMap<>();
@@ -70,7 +73,7 @@ final class ClosedSizes {
         return all.body;
     }
 
-    /** Returns the counted bytes, given the body bytes that do not count. */
+    /** Returns the bytes that count against the shard's limit. {@code allowance} body bytes are exempt. */
     long weight(long allowance) {
         return all.weight(allowance);
     }
@@ -85,7 +88,7 @@ final class ClosedSizes {
         return 4 * oldFailures.weight(0) > all.weight(0);
     }
 
-    /** Returns the counted bytes that eviction could free at a time. */
+    /** Returns the counted bytes that eviction could free at the log time {@code now}. */
     long evictable(long allowance, long now) {
         Sum left = new Sum();
         left.add(all.index - evictable.index, all.body - evictable.body);
@@ -93,7 +96,7 @@ final class ClosedSizes {
         return all.weight(allowance) - left.weight(allowance);
     }
 
-    /** Returns the counted bytes of the failures by type. They use the allowance first, since the others can go. */
+    /** Returns the counted bytes of the failures, by type. They get the allowance first, as they are not evictable. */
     Map<String, Long> failures(long allowance) {
         long bodies = all.body - evictable.body;
         double counted = bodies <= allowance ? 0 : (double) (bodies - allowance) / bodies;

@@ -63,12 +63,15 @@ public final class ClosedStore {
         return provider != null;
     }
 
-    /** Returns the allowance that this node writes to the shards that it leads; empty leaves theirs unchanged. */
+    /**
+     * Returns the bytes of closed executions that are exempt from a shard's limit. This node writes the value to the
+     * shards that it leads; if it is empty, they keep theirs.
+     */
     public Optional<Long> allowance() {
         return allowance;
     }
 
-    /** Runs an operation. After a failure the store is not kept, so that a restart repairs it. */
+    /** Runs an operation on the store. After a failure the store is not reused, so that a restart rebuilds it. */
     <T> T call(Function<BlobStore, T> operation) {
         try {
             return operation.apply(blobs());

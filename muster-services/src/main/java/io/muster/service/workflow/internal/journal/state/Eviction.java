@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Decides what a shard keeps of its closed executions. A full shard drops journals first, then evicts the executions
- * with generated keys, and then shrinks the others to receipts. Children that were given up follow. Failures stay for
- * their retention. With the default one they stay longer, and then go last unless they crowd out the results.
+ * Decides what a shard keeps of its closed executions. A full shard first drops journals, then evicts the executions
+ * with generated keys, and then shrinks the others to receipts. Children that their parents gave up follow. Failed
+ * executions stay for their retention. With the default retention they stay longer, and during that extension they are
+ * evicted last, unless they crowd out the results.
  */
 final class Eviction implements FinishedWork {
-    /** A result stays this long, for the callers that wait for it. */
+    /** How long a result is protected from eviction, for the callers that wait for it. */
     static final long RESULT_MILLIS = 60_000;
 
     private static final Comparator<ClosedEntry> OLDEST =
@@ -75,7 +76,7 @@ final class Eviction implements FinishedWork {
         return true;
     }
 
-    /** An execution that has closed below command level 4 gets its terms when eviction first comes to it. */
+    /** Returns the terms of an entry, and derives them if its execution has closed below command level 4. */
     private static Terms terms(ClosedEntry entry, Execution run) {
         Terms known = entry.lane().terms();
         return known != null ? known : Terms.of(entry.key(), run, false);
@@ -116,8 +117,8 @@ final class Eviction implements FinishedWork {
     }
 
     /**
-     * Frees the key of an execution that has outlasted its retention and its key window, for a new start. A start with
-     * the same input repeats the work, and so loses no failure.
+     * Removes a closed execution that has outlasted its retention and its key window, so that a new start can have its
+     * key. A removed failure counts as lost only if the new start has another input.
      */
     void release(JournalCommand.Start start, long now) {
         ClosedEntry entry = closed.entry(start.key());
@@ -137,7 +138,7 @@ final class Eviction implements FinishedWork {
         }
     }
 
-    /** Lets a closed child go last, because its parent has given it up and has not taken its result. */
+    /** Defers the eviction of a closed child whose parent has given it up without taking its result. */
     void keepForParent(RunKey key) {
         ClosedEntry entry = closed.entry(key);
         if (entry != null && entry.lane().rank() == Terms.Rank.KEYED) {

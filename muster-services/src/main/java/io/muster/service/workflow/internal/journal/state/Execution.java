@@ -91,7 +91,7 @@ public record Execution(
         CANCELLABLE,
         /** The code awaits an activity before it compensates: only a back-off ends. */
         DRAINING,
-        /** Nothing. */
+        /** The cancellation has no effect on the wait. */
         SHIELDED;
 
         /** Returns the mode of a wait for a step, given the first position of the compensations or -1. */
@@ -127,7 +127,7 @@ public record Execution(
                 extras.stored());
     }
 
-    /** Returns whether a closed execution keeps more than a full shard can afford. */
+    /** Returns whether this row has a fault or an input, which a full shard drops from a closed execution. */
     boolean hasDetails() {
         return fault != null || firstInput != null || origin.spec().input().size() > 0;
     }
@@ -170,7 +170,7 @@ public record Execution(
         return origin.generation() == 0 && !state.closed() ? origin.spec().input() : firstInput;
     }
 
-    /** Returns the letter that reports the end of this closed execution to its parent. */
+    /** Returns the command that reports the end of this closed execution to its parent. */
     JournalCommand.ChildEnded endFor(Origin.Parent parent, RunKey key, boolean identified) {
         Fault why = state == WorkflowState.COMPLETED ? null : new Fault(state.name(), failure).causedBy(fault);
         JournalCommand.Child child =
@@ -204,7 +204,10 @@ public record Execution(
         return cut != null && slot <= cut.slot();
     }
 
-    /** Returns why the journal has no room for a step, or null. Compensations are no more than the steps they undo. */
+    /**
+     * Returns why the journal has no room for a step, or null. Compensations get twice the step limit, because they do
+     * not outnumber the steps that they undo.
+     */
     public @Nullable String lackOfRoom(int slot, boolean undoing) {
         boolean full = slot >= (undoing ? 2 : 1) * JournalTables.SLOTS_MAX
                 || bytes >= (undoing ? JournalTables.COMPENSATIONS_MAX : JournalTables.BYTES_MAX);
@@ -228,7 +231,7 @@ public record Execution(
         }
         String key = origin.stepKey(slot, row == null ? extras().roundOf(slot) : row.round());
         boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
-        // Activities without an outcome may have used the positions after a cut, and their keys must not be used again.
+        // Steps after a cut get a suffix, because activities without an outcome may have used their plain keys.
         return cut != null && slot > cut.slot() && !child ? key + "c" : key;
     }
 
@@ -251,7 +254,7 @@ public record Execution(
         return origin.serial();
     }
 
-    /** Includes the indexes. */
+    /** Returns the estimated heap bytes of this row, including its index entries. */
     long weight(RunKey key) {
         return 600L
                 + key.key().length()

@@ -99,7 +99,7 @@ public record Extras(
             return undone == null ? null : BitSet.valueOf(undone.array());
         }
 
-        /** Returns what is known after a further report. A replay also reports the compensations of earlier replays. */
+        /** Merges a further report into this one. A replay also reports the compensations of earlier replays. */
         public Compensations and(Compensations told) {
             BitSet all = told.undoneSlots();
             if (all == null) {
@@ -112,7 +112,7 @@ public record Extras(
         }
     }
 
-    /** The positions from {@code from} on get the keys of an earlier round. */
+    /** The steps from position {@code from} on get the idempotency keys of the earlier round {@code round}. */
     record Tail(int from, int round) {}
 
     /**
@@ -182,7 +182,7 @@ public record Extras(
         return new Extras(given.withSchedule(schedule), round, earlierRounds, compensations, retryPoint, tail, awaited);
     }
 
-    /** Returns the form in a row. */
+    /** Returns these extras as a row stores them: null if they are empty. */
     @Nullable
     Extras stored() {
         return given.admission() == null && equals(NONE) ? null : this;

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The activities and children that retries have taken out of the journals of open executions. Each stays until the
- * code makes the same step again, which then gets its key and, if that stands, its outcome.
+ * The activities and children that retries have taken out of the journals of open executions. Each stays until the code
+ * makes the same step again. The new step then gets its idempotency key, and its outcome if that is still valid.
  */
 public final class FormerSteps {
     private final Table<Key, Step> table;
