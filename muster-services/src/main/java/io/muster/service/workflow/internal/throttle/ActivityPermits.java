@@ -69,7 +69,7 @@ public final class ActivityPermits {
         private boolean held = true;
 
         private boolean reportedBlocked;
-        /** The end of the grace, or null before the interrupt. Only the watchdog uses it. */
+        /** When the interrupted thread will be abandoned, or null before the interrupt. Only the watchdog uses it. */
         private @Nullable Long abandonAt;
 
         private Permit(Holder holder, BurstThrottle.Permit admission) {
@@ -157,7 +157,7 @@ public final class ActivityPermits {
         return permit;
     }
 
-    /** Abandons the threads that have ignored their interrupt for the grace, and reports each with its stack. */
+    /** Abandons the threads that have ignored their interrupt for {@code GRACE}, and reports each with its stack. */
     public void abandonOverdue(BiConsumer<Holder, Throwable> report) {
         List<Permit> permits;
         synchronized (this) {
@@ -191,8 +191,8 @@ public final class ActivityPermits {
     }
 
     /**
-     * Returns whether the thread has a permit. Work that has begun goes first and waits only briefly: its timeout is
-     * running, and the holders of the permits may need its connection or its lock.
+     * Waits for a permit, and returns whether it got one. Work that has begun goes first and waits only briefly: its
+     * timeout is running, and the holders of the permits may need its connection or its lock.
      */
     private boolean take(boolean begun) throws InterruptedException {
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
@@ -227,7 +227,7 @@ public final class ActivityPermits {
         return waiting.remove(turn);
     }
 
-    /** No permit is granted until the excess has ended. */
+    /** Takes a permit even beyond the capacity. No further one is granted until the excess has been released. */
     private synchronized void overdraw() {
         used++;
     }

@@ -24,7 +24,7 @@ public final class BurstThrottle {
     private static final Duration PERIOD = Duration.ofMillis(50);
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(2);
 
-    /** Sampling takes at most the inverse of this as its share of a core. */
+    /** The pause after a sample is at least this multiple of its duration, which bounds the CPU use. */
     private static final int PAUSE_PER_SAMPLE = 20;
 
     private final Host host;
@@ -32,7 +32,7 @@ public final class BurstThrottle {
     private final Function<Thread, DatabaseUse> sampler;
     private final Runnable requestSample;
 
-    /** By the name of a registered activity, which bounds the map. */
+    /** The state of each activity, by name. Only registered names occur, which bounds the map. */
     private final Map<String, Activity> activities = new HashMap<>();
 
     private boolean sampling;
@@ -63,7 +63,7 @@ public final class BurstThrottle {
             this.activity = activity;
         }
 
-        /** Reports that the attempt has a permit. Before that its thread says nothing about the activity. */
+        /** Reports that the attempt has its activity permit and begins. Its thread is sampled only from now on. */
         public void begin() {
             begunAt = host.nanoTime();
         }

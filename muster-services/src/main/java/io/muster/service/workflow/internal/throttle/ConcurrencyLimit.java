@@ -8,17 +8,23 @@ import org.jspecify.annotations.Nullable;
  * the attempts wait for anything but the database, and falls when they exhaust a connection pool. Not thread-safe.
  */
 final class ConcurrencyLimit {
-    /** Well below the 30 s for which common pools let a request wait, so one attempt too many fails no request. */
+    /**
+     * An attempt below this duration counts as short. Common pools let a request wait 30 s, so one short attempt too
+     * many fails no request.
+     */
     private static final Duration SHORT_ATTEMPT = Duration.ofSeconds(5);
 
     private static final Duration CAUTION = Duration.ofMinutes(1);
     private static final Duration CAUTIOUS_STEP = Duration.ofSeconds(1);
 
-    /** A pool that serves short calls does not stay exhausted for this long without a call in progress. */
+    /** How long the pool must stay exhausted, with no call in progress, to show that attempts hold connections. */
     private static final Duration HOLDING_EVIDENCE = Duration.ofSeconds(1);
 
     private static final Duration HOLDING_MEMORY = Duration.ofMinutes(10);
-    /** So few blocked attempts hardly fill a pool, and a lasting limit derived from them could stop the activity. */
+    /**
+     * The fewest blocked attempts that count as holding the pool. Fewer hardly fill a pool, and a lasting limit derived
+     * from them could stop the activity.
+     */
     private static final int HOLDERS_MIN = 4;
 
     private final int initial;
@@ -31,11 +37,11 @@ final class ConcurrencyLimit {
     private long changedAt;
     /** Since when the pool has been exhausted although no attempt is in a call, or null. */
     private @Nullable Long unexplainedSince;
-    /** The most attempts that were blocked elsewhere since then. Their number falls if other code has the pool. */
+    /** The most attempts blocked elsewhere since {@code unexplainedSince}. Fewer are if other code has the pool. */
     private int mostBlocked;
     /** When the attempts were last found to hold connections outside calls, or null. */
     private @Nullable Long holdingAt;
-    /** The limit that leaves a part of the pool free while they do. */
+    /** The limit that leaves a part of the pool free while the attempts hold connections outside calls. */
     private int holdingLimit;
 
     /**
@@ -76,7 +82,8 @@ final class ConcurrencyLimit {
         cautious &= now - exhaustedAt < CAUTION.toNanos();
         detectHolding(sample, inCallOnNode, now);
         if (poolExhausted && sample.awaitingPool + sample.inCall > 0) {
-            // The rest of the pool is for the application's requests.
+            // Lowers the limit to three quarters of the attempts that are not waiting, to leave connections for the
+            // application's requests.
             value = Math.clamp((sample.running - sample.awaitingPool) * 3L / 4, 1, value);
             cautious = true;
             exhaustedAt = now;
@@ -96,7 +103,10 @@ final class ConcurrencyLimit {
         }
     }
 
-    /** Concludes that the blocked attempts hold the connections if others wait for the pool and none uses it. */
+    /**
+     * Concludes that the blocked attempts hold the connections if others wait for the pool and no attempt is in a
+     * database call.
+     */
     private void detectHolding(Sample sample, int inCallOnNode, long now) {
         int blocked = sample.settled - sample.awaitingPool;
         boolean unexplained = sample.awaitingPool > 0 && inCallOnNode == 0;
@@ -121,7 +131,7 @@ final class ConcurrencyLimit {
             return cautious ? settled + Math.max(1, settled / 2) : Math.max(2 * settled, hasFinished ? processors : 0);
         }
         int wanted = cautious ? sample.running + 1 : 2 * settled;
-        // Long calls must not probe for the pool's size: they would hold all its connections for long.
+        // Only short attempts may probe for the pool's size. Long ones would hold all its connections for long.
         return turnsOver ? wanted : Math.min(wanted, (int) ((long) sample.running * initial / inCallOnNode));
     }
 }

@@ -67,7 +67,7 @@ public sealed interface JournalCommand {
             @Added(level = Levels.JOBS_AND_RETRIES) long notBefore) {
         private static final Launch PLAIN = of(Extras.Given.NONE);
 
-        /** Returns the options of a start that only passes something on to its execution. */
+        /** Returns options that only carry {@code given}: no delay, time limit or signal. */
         public static Launch of(Extras.Given given) {
             return new Launch(given, 0, 0, StartOptions.IfClosed.KEEP, null, 0);
         }
@@ -110,7 +110,7 @@ public sealed interface JournalCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Granted(int home, List<Grant> grants) implements JournalCommand {}
 
-    /** Reports that the holder of a rated permit has begun. */
+    /** Reports that the holder of a permit from a rate-limited queue has begun its work. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Begun(TicketId ticket) implements JournalCommand {}
 
@@ -131,11 +131,11 @@ public sealed interface JournalCommand {
     record Explain(RunKey key, long updated, Extras.Compensations compensations, Extras.@Nullable RetryPoint retryPoint)
             implements JournalCommand {}
 
-    /** Lets a child that has not completed continue for its retried parent. It answers with its end. */
+    /** Continues a child that has not completed, for its retried parent. The child then reports its end. */
     @Added(level = Levels.EVICTION)
     record ContinueChild(RunKey key, Origin.Parent parent, Bytes input, long inputHash) implements JournalCommand {}
 
-    /** Lets a reopened occurrence run in one round. */
+    /** Tells a retried or restarted execution that its schedule lets it run. It applies only in {@code round}. */
     @Added(level = Levels.EVICTION)
     record Turn(RunKey key, int round, ScheduleRef schedule) implements JournalCommand {}
 
@@ -184,10 +184,10 @@ public sealed interface JournalCommand {
             Child child)
             implements JournalCommand {}
 
-    /** Identifies a child to its parent, whose position may hold another step after a recovery. */
+    /** Identifies a child to its parent. After a recovery, the parent may have another step in that position. */
     record Child(String type, long inputHash, int round) {}
 
-    /** Asks for a child after a recovery. It answers with its end, at once if it is closed or lost. */
+    /** Looks for a child after a recovery. The parent is told of its end, at once if it is closed or lost. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record FindChild(RunKey key, Origin.Parent parent, long inputHash, boolean cancelled) implements JournalCommand {}
 
@@ -225,7 +225,7 @@ public sealed interface JournalCommand {
             Extras.@Nullable Compensations compensations,
             Extras.@Nullable RetryPoint retryPoint) {}
 
-    /** The results that the code has used before a command, and the number of retries that the run had then. */
+    /** The results of pure steps that the code has used before a command, and the run's retry count then. */
     record PureSteps(int round, List<Attempted> steps) {}
 
     /** How long an attempt has taken, and where. */
@@ -304,7 +304,7 @@ public sealed interface JournalCommand {
         }
     }
 
-    /** Makes a step that a retry has taken out again. {@code input} is that of a child, or empty. */
+    /** Repeats a step that a retry has removed from the journal. {@code input} is a child's input, or empty. */
     @Added(level = Levels.EVICTION)
     record Repeat(int slot, FormerSteps.Id former, RecordedArguments arguments, Bytes input) implements Progress {
         @Override
@@ -362,7 +362,7 @@ public sealed interface JournalCommand {
     /** Tells what stalls the run; with an empty text it only carries the status. */
     record Note(String stall) implements Progress {}
 
-    /** Like a note, for an attempt that has not begun. It does not show that the run leaves its JVM alive. */
+    /** Like {@code Note}, for an attempt that has not begun. It is no proof that the run does not crash the JVM. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Queued(String stall) implements Progress {}
 

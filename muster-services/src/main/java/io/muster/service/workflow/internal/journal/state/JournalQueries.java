@@ -35,7 +35,10 @@ public final class JournalQueries {
     /** The keys of some executions. */
     public record Keys(List<RunKey> keys) {}
 
-    /** Asks whether a signal has room. A receipt has only a hash of the key of its first signal, and needs the key. */
+    /**
+     * Asks whether a signal has room. The idempotency key is needed because a receipt stores only a hash of the key of
+     * the execution's first signal.
+     */
     public record SignalTo(
             RunKey key,
             String name,
@@ -140,7 +143,7 @@ public final class JournalQueries {
                                         : run.extras().given().firstSignalKey());
             });
 
-    /** Returns one more than the limit, if there is one. */
+    /** Returns the matches of a search: up to one more than its limit, to show whether another page follows. */
     public static final ShardQuery<WorkflowSearch, Infos> SEARCH = of(
             "search",
             WorkflowSearch.class,
@@ -182,14 +185,14 @@ public final class JournalQueries {
                         : null;
             });
 
-    /** Returns whether an execution is closed, and its body may not count against the limit. Since command level 4. */
+    /** Returns whether an execution is closed in a shard that exempts bodies from its limit. Since command level 4. */
     public static final ShardQuery<RunKey, Boolean> UNCOUNTED = of(
             "uncounted",
             RunKey.class,
             Boolean.class,
             (tables, key) -> tables.allowance.value() > 0 && tables.closed.contains(key));
 
-    /** Only for a local replica. It takes no argument. */
+    /** Returns the rows of the loss table. It works only on a local replica, and takes no argument. */
     public static final ShardQuery<Boolean, Losses> LOSSES =
             of("losses", Boolean.class, Losses.class, (tables, none) -> new Losses(tables.losses.all()));
 
@@ -238,7 +241,10 @@ public final class JournalQueries {
                 : new WorkflowEngine.Published(closed.kept().annex().published().get(wanted.name()), true);
     }
 
-    /** A waiting caller gets null until there is an answer or a close. Its replica may not have the request yet. */
+    /**
+     * Returns the state of a request. A waiting caller gets null until there is an answer or the execution closes, even
+     * for an unknown request, which its replica may not have yet.
+     */
     private static @Nullable Standing standing(JournalTables tables, RequestOf wanted) {
         if (tables.executions.find(wanted.key()) != null) {
             Attachments.Request request = tables.attachments.request(wanted.key(), wanted.id());

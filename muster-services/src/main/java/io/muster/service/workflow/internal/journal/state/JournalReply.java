@@ -29,7 +29,7 @@ public record JournalReply(
     static final JournalReply CONFLICT = of(Status.CONFLICT);
     static final JournalReply FULL = of(Status.FULL);
 
-    /** The order is stored. */
+    /** The outcomes of a start. Replies store indexes into this list, so its order must not change. */
     public static final List<StartOutcome> OUTCOMES =
             List.of(StartOutcome.CREATED, StartOutcome.EXISTS, StartOutcome.CONFLICT);
 

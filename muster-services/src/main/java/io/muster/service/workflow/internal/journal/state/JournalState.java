@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies the workflow commands of one shard. It finds the execution, and a {@link Transition} changes it. */
 public final class JournalState implements PartLogic<JournalCommand, JournalReply>, TicketTable.Owner {
-    /** The part as clients and workers name it. The shards declare {@link #part} with their node's store. */
+    /** Identifies this shard part for clients and workers. Shards use {@link #part}, with their node's store. */
     public static final ShardPart<JournalState, JournalCommand, JournalReply> PART =
             part(new ClosedStore(), ScheduleRef.Sender.NONE);
 
@@ -310,7 +310,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         Origin.Parent parent = start.parent();
         if (parent != null) {
             if (context.level() >= Levels.JOBS_AND_RETRIES && taken.owner().isChild(start.key(), start.inputHash())) {
-                // A recovery has rewound the parent.
+                // This child exists already: a recovery has rewound its parent, which is starting it again.
                 return findChild(new JournalCommand.FindChild(start.key(), parent, start.inputHash(), false), context);
             }
             fail(parent, "another execution has the key " + start.key(), context);
@@ -323,7 +323,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         ScheduleRef schedule =
                 start.launch() == null ? null : start.launch().given().schedule();
         if (schedule != null && (taken.owner().state().closed() || !schedule.equals(taken.schedule()))) {
-            // No later end of that execution would tell the schedule.
+            // Tells the schedule now, because no later end of the existing execution would tell it.
             tables.schedules.ended(schedule, start.key(), context);
         }
         return reply;
@@ -332,7 +332,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     private JournalReply create(JournalCommand.Start start, PartContext<JournalCommand> context) {
         Origin.Parent parent = start.parent();
         JournalCommand.Launch launch = start.launch();
-        // A child that starts again after a restore keeps the keys of its SQL steps.
+        // A child's id derives from its key, so its SQL steps keep their keys if it starts again after a restore.
         UUID runId = parent == null ? context.entry().nextUuid() : start.key().childRunId();
         long now = context.entry().time().toEpochMilli();
         long begun = launch == null ? now : Math.max(now + launch.delay(), launch.notBefore());
@@ -380,7 +380,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         return JournalReply.OK;
     }
 
-    /** The shard of a child may have lost it, or this shard may have lost its end, so each parent asks. */
+    /** Each parent asks for its children again: the recovery may have lost a child, or the report of its end. */
     @Override
     public void recovered(long floor, PartContext<JournalCommand> context) {
         tables.serials.set(Math.max(tables.serials.value(), floor));

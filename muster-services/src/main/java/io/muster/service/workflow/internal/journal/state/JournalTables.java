@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class JournalTables {
     public static final int SLOTS_MAX = 10_000;
     static final long BYTES_MAX = 4L << 20;
-    /** Steps that began in time may bring their results until a journal has this size. */
+    /** The journal size up to which the results of steps that have already begun are still stored. */
     public static final long RESULTS_MAX = 2 * BYTES_MAX;
-    /** Why a run is parked that has reached that size. */
+    /** The reason for parking a run whose journal has reached {@code RESULTS_MAX}. */
     public static final String FULL_OF_RESULTS = "the results of parallel steps have filled the journal's "
             + RESULTS_MAX + " bytes; its history shows the steps that lost their result or did not run."
             + " Cancel the execution, and let the steps return references to large data";
@@ -55,9 +55,9 @@ public final class JournalTables {
     /** The timer for the closed execution that expires first. No run has the serial 0. */
     static final Slot.Key RETENTION = new Slot.Key(0, -1);
 
-    /** The timer that ends the delay of a start, in the place of a position. */
+    /** The pseudo-position of the timer that ends the delay of a start. */
     static final int DELAY = -2;
-    /** The timer that cancels an execution, in the place of a position. */
+    /** The pseudo-position of the timer that cancels an execution at its deadline. */
     static final int DEADLINE = -3;
 
     final SearchIndex search = new SearchIndex();
@@ -185,7 +185,7 @@ public final class JournalTables {
         }
     }
 
-    /** Queries run on many threads at once, so this adds no set. */
+    /** Returns the keys in a state. It never adds a missing set, because queries run on many threads at once. */
     private NavigableSet<RunKey> inState(WorkflowState state) {
         if (state.closed()) {
             return closed.inState(state);
@@ -357,7 +357,7 @@ public final class JournalTables {
                 .toList();
     }
 
-    /** Seeks to the prefix within each type, so the cost does not depend on the keys that do not match. */
+    /** Adds the matching keys to {@code keys}. It seeks to the prefix in each type, so other keys cost nothing. */
     private static void collect(
             NavigableSet<RunKey> all, WorkflowQuery query, RunKey after, int max, List<RunKey> keys) {
         String only = query.type();

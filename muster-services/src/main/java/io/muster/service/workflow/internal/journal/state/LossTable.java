@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The executions of one shard that have ended their stay or their cancellation with something left undone. A row lasts
- * for a week, or until an operator deletes its execution. Since command level 5.
+ * The executions of one shard that left something undone: failures that were removed unrepaired, and cancellations that
+ * skipped compensations. A row lasts for a week, or until an operator deletes its execution. Since command level 5.
  */
 public final class LossTable {
     private static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
 
-    /** Beyond this number, the losses of a type share one row. */
+    /** The number of rows from which further losses of a workflow type share one row. */
     private static final int ROWS_MAX = 100;
 
     private final Table<Key, Row> rows;

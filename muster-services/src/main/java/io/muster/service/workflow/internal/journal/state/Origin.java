@@ -34,7 +34,7 @@ public record Origin(
         long begun,
         long token,
         @Nullable Parent parent) {
-    /** What a starter decides. The times are those of a {@link StoredStart}. */
+    /** What the caller of a start specifies. The times are in milliseconds, as in {@link StoredStart}. */
     public record Spec(
             int version,
             long retention,
@@ -45,7 +45,7 @@ public record Origin(
             this(version, retention, input, 0);
         }
 
-        /** Returns the form that a shard may store. Older nodes drop the window when they read a command. */
+        /** Returns this as a shard may store it: without {@code keyWindow} while older nodes would drop it. */
         Spec atLevel(int level) {
             return level >= Levels.EVICTION ? this : new Spec(version, retention, input);
         }
@@ -68,7 +68,7 @@ public record Origin(
         return generation == 0 ? runId.toString() : runId + "." + generation;
     }
 
-    /** Returns the key of an activity or a child that was made after some retries. */
+    /** Returns the idempotency key of an activity, or the key of a child. {@code round} counts earlier retries. */
     public String stepKey(int slot, int round) {
         return runName() + ":" + slot + (round == 0 ? "" : "r" + round);
     }

@@ -18,7 +18,7 @@ record Receipt(UUID runId, WorkflowState state, long inputHash, long updated) {
         return new Receipt(run.origin().runId(), run.state(), run.origin().inputHash(), run.updated());
     }
 
-    /** Returns whether a parent has started this execution with an input. A hash of 0 is not known. */
+    /** Returns whether this is a child that was started with the input {@code hash}. A hash of 0 matches any. */
     boolean isChild(RunKey key, long hash) {
         return runId.equals(key.childRunId()) && (inputHash == 0 || hash == 0 || inputHash == hash);
     }

@@ -35,7 +35,7 @@ final class Receipts extends Rows {
     private static final int STATE_BITS = 2;
     private static final long WINDOW_MAX = (1L << (EXPIRY_SHIFT - STATE_BITS)) - 1;
 
-    /** The order is stored. */
+    /** The closed states. Receipts store indexes into this list, so its order must not change. */
     private static final List<WorkflowState> STATES =
             List.of(WorkflowState.COMPLETED, WorkflowState.FAILED, WorkflowState.CANCELLED, WorkflowState.TERMINATED);
 

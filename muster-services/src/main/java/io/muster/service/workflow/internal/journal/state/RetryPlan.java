@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what a retry does with each step of an execution. The retry and its dry run use the same plan. */
 public final class RetryPlan {
-    /** In the place of a position: the retry continues from the failed step. */
+    /** The pseudo-position that makes a retry continue from the failed step. */
     static final int FROM_FAILURE = -1;
 
     /** Why a child cannot continue. */
@@ -91,7 +91,10 @@ public final class RetryPlan {
         return copy.slots().get(slot);
     }
 
-    /** Without a record of what the code has seen, only a failure of the last step certainly had no consequences. */
+    /**
+     * Infers a retry point if none was recorded. Only the last step can then count as the cause, because the code may
+     * have acted on any earlier failure.
+     */
     private Extras.RetryPoint guess() {
         int steps = run.ownSteps();
         Slot last = row(steps - 1);
@@ -134,7 +137,7 @@ public final class RetryPlan {
             Slot row = row(slot);
             Integer seen = seenAt.get(slot);
             boolean withdrawn = seen != null && withdrawn(row);
-            // A cancellation stands only if the replay repeats it, and a handled failure always does.
+            // A withdrawn step stays only if the replay withdraws it again. A handled failure always stays.
             boolean actedOn = seen != null && seen < (withdrawn ? cutAt : Math.max(point.calls(), cutAt));
             if (slot >= cutAt || (!actedOn && (slot == point.failedSlot() || withdrawn || failed(row)))) {
                 again.add(slot);
@@ -190,7 +193,7 @@ public final class RetryPlan {
         if (wasUndone(slot, succeeded) || askedAnew(slot, succeeded)) {
             return FormerSteps.Use.NONE;
         }
-        // The code has gone another way after a failure that it handled, and the steps of that way stand too.
+        // A failure that the code has handled keeps its outcome, so that the steps that followed it stay valid.
         boolean handled = row.phase() == Slot.Phase.FAILED
                 && !row.lackedRoom()
                 && !withdrawn(row)
@@ -228,14 +231,17 @@ public final class RetryPlan {
                 || all.stream().mapToLong(step -> step.row().weight()).sum() > 2 * JournalTables.COMPENSATIONS_MAX;
     }
 
-    /** Returns whether the keys depend on which steps were undone, and command level 3 has recorded only the first. */
+    /** Returns whether the retry must know all undone steps, but command level 3 has recorded only the first. */
     public boolean lacksUndoneSteps() {
         return undone == null
                 && !isChosen(undoneFrom)
                 && effectsTakenOut().stream().anyMatch(step -> step.slot() > undoneFrom);
     }
 
-    /** An activity without a row may have had its effect, so it keeps its key. Returns the rounds by position. */
+    /**
+     * Returns the round of each position without a row. An activity may have taken effect there, so it keeps the
+     * idempotency key of that round.
+     */
     SortedMap<Integer, Integer> inFlight(boolean atLevel4) {
         int before = atLevel4 && !anew ? run.ownSteps() : chosen >= 0 ? chosen : point.calls();
         SortedMap<Integer, Integer> rounds = new TreeMap<>();

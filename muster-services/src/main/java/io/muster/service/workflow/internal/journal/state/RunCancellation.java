@@ -8,7 +8,7 @@ import io.muster.service.workflow.WorkflowState;
 record RunCancellation(RunEdit run) {
     void cancel() {
         if (run.extras.given().isJob()) {
-            // A job has nothing to compensate, and its key must be free when the caller enqueues it again.
+            // A job closes at once: it has nothing to compensate, and its key must be free for a new enqueue.
             run.cancel = Execution.Cancel.DELIVERED;
             run.survived();
             run.wake = run.state == WorkflowState.RUNNING;
@@ -81,7 +81,7 @@ record RunCancellation(RunEdit run) {
         }
         Slot row = run.tables.slots.require(run.at(current.slot()));
         if (cancels(current.mode()) && !row.inDoubt()) {
-            // First, so that an ANY is cancelled and not won by a back-off that ends here too.
+            // Cleared first, so that an ANY is cancelled, and not won by an activity whose back-off also ends now.
             run.await = null;
             deliverCancellation();
             run.move(current.slot(), row, Slot.Phase.CANCELLED, Bytes.EMPTY, row.fault());

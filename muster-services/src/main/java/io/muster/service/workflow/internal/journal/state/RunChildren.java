@@ -54,7 +54,10 @@ record RunChildren(RunEdit run) {
         proceedUnlessHeldBack();
     }
 
-    /** A report that a child is lost does not identify it. */
+    /**
+     * Records the end of a child from before a retry. A lost child is matched only by its position, because the report
+     * does not identify it.
+     */
     private void formerEnded(JournalCommand.ChildEnded child) {
         FormerSteps former = run.tables.attachments.former;
         JournalCommand.Child known = child.child();

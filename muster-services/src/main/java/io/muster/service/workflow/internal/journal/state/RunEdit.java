@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A working copy of an execution's row, and the changes to its journal that keep that row in step. */
+/** A working copy of an execution's row. Its methods change the journal and keep the row consistent with it. */
 final class RunEdit {
     /** Dropping a result of at most this size would save nothing. */
     private static final int SMALL_RESULT = 256;
@@ -171,7 +171,7 @@ final class RunEdit {
         }
         lastWait = slot >= length ? 0 : lastWait;
         details -= old == null ? 0 : old.detailWeight();
-        // A row keeps the details that it has, so that all replays see the same exception.
+        // Only a row that grows is abridged: stored details stay, so that all replays see the same exception.
         boolean grows = row.detailWeight() > (old == null ? 0 : old.detailWeight());
         Slot kept = grows && details + row.detailWeight() > JournalTables.DETAILS_MAX ? row.abridged() : row;
         tables.slots.put(at(slot), kept);
@@ -188,7 +188,10 @@ final class RunEdit {
         return old.trace() != null ? old.trace() : new StepTrace(old.time(), null, 0, null);
     }
 
-    /** Steps that run in parallel have all passed the check before a step, so their results are checked too. */
+    /**
+     * Returns whether a result must be dropped because the journal is full. The check before each step does not
+     * suffice, because parallel steps all pass it before their results arrive.
+     */
     private boolean lacksRoom(@Nullable Slot old, Slot row) {
         return atLevel2()
                 && row.phase() == Slot.Phase.OK
@@ -315,7 +318,7 @@ final class RunEdit {
         wake = true;
     }
 
-    /** Records that the code has run under this leader without ending its JVM. */
+    /** Records that the code has run under this leader without crashing the JVM. */
     void survived() {
         token = context.token();
         context.settled(Long.toString(origin.serial()));

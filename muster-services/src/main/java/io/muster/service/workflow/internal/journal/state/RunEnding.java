@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 
 /** The changes that end a run during apply: its close, and its continuation as a new one. */
 record RunEnding(RunEdit run) {
-    /** A closed execution keeps this much of its unread signals, for operators and for a retry. */
+    /** The most bytes of unread signals that a closed execution keeps, for operators and for a retry. */
     private static final long UNREAD_BYTES_MAX = 1 << 20;
 
     void endOpenSteps() {
@@ -40,8 +40,9 @@ record RunEnding(RunEdit run) {
     }
 
     /**
-     * Gives the code a signal that came after its last look had found none. The journal is cut back to that look, which
-     * is possible only if the code has since done nothing but look for signals without waiting.
+     * Delivers a signal that arrived after the code's last wait for it had timed out, and returns whether it did. The
+     * journal is truncated to that wait. This is possible only if the code has since done nothing but poll for signals
+     * without waiting.
      */
     private boolean deliverLateSignal() {
         List<String> unread = run.signals.names();
@@ -81,7 +82,10 @@ record RunEnding(RunEdit run) {
         return true;
     }
 
-    /** A cancellation takes no position of its own, and cannot be undone. */
+    /**
+     * Returns whether a step was cancelled since the wait at {@code look}. A cancellation has no position of its own,
+     * so truncating the journal cannot undo it.
+     */
     private boolean cancelledSince(int look) {
         long time = run.tables.slots.require(run.at(look)).time();
         return IntStream.range(0, look)
@@ -91,7 +95,7 @@ record RunEnding(RunEdit run) {
                         && (row.phase() == Slot.Phase.CANCELLED || row.mark() == Slot.Mark.CANCEL_SENT));
     }
 
-    /** A repeated start is compared with the first input, and a restart uses it. */
+    /** Keeps the first input, because a repeated start is compared with it and a restart uses it. */
     private void keepFirstInput() {
         if (run.atLevel2() && run.origin.generation() == 0) {
             run.firstInput = run.origin.spec().input();
@@ -141,7 +145,7 @@ record RunEnding(RunEdit run) {
         run.context.wakeWorker(new Notice.Closed(run.key, end, reason, run.fault, unread));
     }
 
-    /** Removes what is stored under the serial of the run, besides its steps and what a retry could use. */
+    /** Removes the run's timers. Unless it is retriable, also removes its checkpoints and former steps. */
     private void endRun(boolean retriable) {
         run.tables.timers.cancel(run.at(JournalTables.DELAY));
         run.tables.timers.cancel(run.at(JournalTables.DEADLINE));

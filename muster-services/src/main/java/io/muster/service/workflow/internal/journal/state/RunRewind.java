@@ -63,7 +63,7 @@ record RunRewind(RunEdit run) {
     void continueChild(JournalTables.Copy copy, JournalCommand.ContinueChild call, boolean otherInput) {
         run.origin = run.origin.withParent(call.parent());
         if (otherInput && run.origin.generation() > 0) {
-            // The steps of its first run are no longer known.
+            // The child has continued as new, so the steps of its first run are no longer known.
             restart(0);
         } else {
             retry(RetryPlan.ofChild(copy, otherInput));
@@ -112,7 +112,7 @@ record RunRewind(RunEdit run) {
                 run.origin.spec().retention(),
                 Objects.requireNonNull(was.startedWith()),
                 run.origin.spec().keyWindow());
-        // A parent recognizes its child by the id, and the round keeps the keys of the steps apart.
+        // A child keeps its id, by which its parent recognizes it. The new round keeps its step keys distinct.
         UUID runId = run.origin.parent() == null ? run.context.entry().nextUuid() : run.origin.runId();
         run.origin = new Origin(
                 run.tables.serials.next(),
@@ -126,7 +126,7 @@ record RunRewind(RunEdit run) {
                 run.origin.parent());
         run.firstInput = null;
         Extras.Given given = run.extras.given();
-        // The key of a signal belongs to the run that has received it.
+        // Clears the first signal's idempotency key, which belongs to the run that received that signal.
         run.extras = Extras.of(
                 new Extras.Given(
                         given.attributes(),
@@ -220,7 +220,7 @@ record RunRewind(RunEdit run) {
             holdBack(FORMER_CHILDREN);
         }
         ScheduleRef schedule = run.extras.given().schedule();
-        // A parked occurrence has kept its turn.
+        // Only a closed execution must ask its schedule for a new turn. A parked one has kept its turn.
         if (run.atLevel4() && schedule != null && wasClosed) {
             run.extras = run.extras.withTurn(new ScheduleRef(schedule.shard(), schedule.name(), true), true);
             run.tables.schedules.requestTurn(schedule, run.key, run.extras.round(), run.context);

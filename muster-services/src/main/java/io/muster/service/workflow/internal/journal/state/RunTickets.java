@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the queue tickets of one execution in step with its row, during apply. */
 public record RunTickets(RunEdit run) {
-    /** The step of the ticket that an execution holds for itself, in the place of a position. */
+    /** The pseudo-position of the ticket that an execution holds for itself, and not for one of its steps. */
     public static final int EXECUTION = -1;
 
     private TicketTable table() {
@@ -57,7 +57,7 @@ public record RunTickets(RunEdit run) {
                 && table().of(run.origin.serial()).stream().anyMatch(ticket -> !ticket.granted());
     }
 
-    /** Returns a claim with the key and the priority of the execution. Only a command of the leader may call it. */
+    /** Returns a claim with the execution's queue key and priority. Call it only for a command of the leader. */
     private Claim claim(String queue) {
         Admission own = admission();
         int home = run.context.locate(Claim.HOME_TYPE, queue).number();
@@ -66,7 +66,7 @@ public record RunTickets(RunEdit run) {
                 : new Claim(queue, home, own.claim().key(), own.claim().priority());
     }
 
-    /** Returns what a child has to do with queues, given the one that its workflow declares. */
+    /** Returns the admission of a child, or null. {@code queue} is the queue that its workflow declares, if any. */
     @Nullable
     Admission forChild(@Nullable String queue) {
         Admission own = admission();
@@ -76,7 +76,7 @@ public record RunTickets(RunEdit run) {
         return own == null ? null : new Admission(own.claim(), Admission.Scope.INHERITED, 0);
     }
 
-    /** Lets an attempt wait. One whose rated permit an earlier leader has used keeps its place in the queue. */
+    /** Queues an attempt for a permit. It keeps its place if an earlier leader has used its rate-limited permit. */
     void enqueue(JournalCommand.Enqueue step) {
         int slot = step.slot();
         Slot row = run.slot(slot);
@@ -125,7 +125,7 @@ public record RunTickets(RunEdit run) {
         }
     }
 
-    /** A child may run under the permit of its parent. */
+    /** Returns whether the execution has a ticket and an open child, which may run under its permit. */
     private boolean hasOpenChild() {
         return find(EXECUTION) != null
                 && IntStream.range(0, run.length)
@@ -143,7 +143,7 @@ public record RunTickets(RunEdit run) {
                 : own;
     }
 
-    /** Releases the permits of a run that has stopped, and holds back one that must have a permit to go on. */
+    /** Releases the permits of a run that has stopped, and makes a run wait if it lacks a required permit. */
     void settle(long serialBefore) {
         if (serialBefore != run.origin.serial() || run.state.closed()) {
             table().of(serialBefore)

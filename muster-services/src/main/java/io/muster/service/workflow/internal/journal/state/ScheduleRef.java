@@ -13,7 +13,7 @@ public record ScheduleRef(int shard, String name, boolean waits) {
 
     /** Carries the messages of executions to their schedules, during apply. The stored schedules implement it. */
     public interface Sender {
-        /** For a part that only names the workflows, or whose executions have no schedule. */
+        /** A sender that does nothing, for a shard part that is only an identifier or has no scheduled executions. */
         Sender NONE = new Sender() {};
 
         /** Tells a schedule that an execution has ended, if it waits for that. */

@@ -106,7 +106,7 @@ final class SearchIndex {
         List<Item> found = new ArrayList<>();
         for (NavigableSet<Item> items : candidates) {
             int end = found.size() + max;
-            // No stream, which would count the elements of the view.
+            // A loop, because a stream would first count the elements of the tail set.
             for (Item item : items.tailSet(after, false)) {
                 if (found.size() == end || item.started() < since) {
                     break;

@@ -60,7 +60,10 @@ public record Slot(
         RECALLED,
         /** An earlier leader may have begun the attempt that waits for a permit, so it must get an outcome. */
         IN_DOUBT,
-        /** The code has used the result before its commit, and so without its time. Since command level 3. */
+        /**
+         * A pure step, whose result the code has used before its commit, and so without a log time. Since command level
+         * 3.
+         */
         PURE
     }
 
@@ -118,7 +121,7 @@ public record Slot(
         return arguments == null ? 0 : arguments.digest();
     }
 
-    /** Returns whether this step is the call of a child, which a letter may leave unidentified. */
+    /** Returns whether this step has started the given child. An unidentified (null) child matches any child step. */
     boolean awaits(JournalCommand.@Nullable Child child) {
         return kind == HistoryEntry.Kind.CHILD
                 && (child == null
@@ -240,7 +243,7 @@ public record Slot(
                 trace == null ? null : trace.abridged());
     }
 
-    /** Returns the size of the arguments and stack traces. It counts for the shard, and not for the journal's limit. */
+    /** Returns the size of the arguments and stack traces. It counts against the shard's limit, not the journal's. */
     long detailWeight() {
         return (arguments == null ? 0 : arguments.weight())
                 + (fault == null ? 0 : fault.detailWeight())

@@ -5,7 +5,7 @@ import io.muster.service.workflow.WorkflowState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution that has the key of a start. An evicted execution answers as it did before.
+ * The execution that already has the key of a start. Its receipt gives the same reply after its eviction.
  *
  * @param owner that execution
  * @param sameSignal whether it was started with the signal that the start brings
@@ -50,7 +50,7 @@ record TakenKey(Receipt owner, boolean sameSignal, @Nullable ScheduleRef schedul
             if (signals || launch.ifClosed() == StartOptions.IfClosed.REFUSE) {
                 return JournalReply.CLOSED;
             }
-            // Applications move a job to another time by cancelling it and enqueuing it again.
+            // A cancelled or terminated job is replaced: applications reschedule by cancelling and enqueuing again.
             if (launch.given().isJob()
                     && launch.given().schedule() == null
                     && !completed

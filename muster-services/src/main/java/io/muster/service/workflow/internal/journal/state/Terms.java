@@ -23,15 +23,15 @@ record Terms(Rank rank, long retention, long keyWindow) {
         KEYED,
         /** A child that its parent has given up. A retry of the parent needs its journal or its result. */
         GIVEN_UP,
-        /** It is never evicted. */
+        /** A failed execution, which is never evicted. */
         FAILURE,
         /** A failure that has outlasted the default retention. It gives way to new work. Since command level 5. */
         OLD_FAILURE
     }
 
     /**
-     * Returns the terms under which an execution stays when these have ended, or null if it goes. The retry of a
-     * failure needs the children that it has given up.
+     * Returns the extended terms that apply when these expire, or null if the execution is then removed. Given-up
+     * children are extended too, because the retry of their failed parent needs them.
      */
     @Nullable
     Terms prolonged() {
@@ -40,7 +40,7 @@ record Terms(Rank rank, long retention, long keyWindow) {
                 : null;
     }
 
-    /** Returns the terms of a closed execution; {@code givenUp} tells of a cancellation that came after its end. */
+    /** Returns the terms of a closed execution. {@code givenUp} is true if it was cancelled after it had closed. */
     static Terms of(RunKey key, Execution run, boolean givenUp) {
         Origin.Spec spec = run.origin().spec();
         boolean unkeyed = spec.keyWindow() == StoredStart.GENERATED_KEY;

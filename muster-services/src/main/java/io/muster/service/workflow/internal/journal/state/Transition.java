@@ -21,7 +21,7 @@ record Transition(RunEdit run) {
         }
         run.status = Objects.requireNonNullElse(command.status(), run.status);
         JournalCommand.Progress progress = command.progress();
-        // Changed code may fail too early and then be parked, although no compensation has run.
+        // A Park does not set the flag: changed code may fail too early and be parked before any compensation.
         run.compensating |= command.compensating() && !(progress instanceof JournalCommand.Park);
         if (command.remarks() != null) {
             remark(command.remarks());
@@ -52,7 +52,7 @@ record Transition(RunEdit run) {
         }
     }
 
-    /** Returns whether a command shows that the code has run under this leader without ending its JVM. */
+    /** Returns whether a command shows that the code has run under this leader without crashing the JVM. */
     private boolean showsSurvival(JournalCommand.Progress progress) {
         if (progress instanceof JournalCommand.Wait wait) {
             return !wait.busy()
@@ -159,7 +159,7 @@ record Transition(RunEdit run) {
         }
     }
 
-    /** Concurrent commands of a run may carry the same step. */
+    /** Adds the row of a pure step unless it exists. Concurrent commands of a run may carry the same step. */
     private void addPure(JournalCommand.Attempted step) {
         if (run.slot(step.slot()) == null) {
             StepTrace trace = run.traceOf(step.slot(), null).after(null, step.timing(), run.now);
@@ -217,7 +217,7 @@ record Transition(RunEdit run) {
         }
     }
 
-    /** Gives a step the key of a former one, and its outcome if that stands. */
+    /** Gives a step the idempotency key of a former step, and also its outcome if that is still valid. */
     private void repeat(JournalCommand.Repeat step) {
         int slot = step.slot();
         FormerSteps.Step former =
@@ -279,7 +279,7 @@ record Transition(RunEdit run) {
         boolean wanted = row != null
                 && row.kind() == HistoryEntry.Kind.SIGNAL
                 && row.name().equals(name);
-        // After an outage the tick may come later than this entry.
+        // After an outage, the wait may have expired although its timer has not fired yet.
         boolean late = run.tables
                 .timers
                 .due(run.at(awaited))
@@ -322,7 +322,7 @@ record Transition(RunEdit run) {
         }
     }
 
-    /** Reports to a parent that a recovery may have renumbered, and whose cancellation it may have lost. */
+    /** Sets the parent to report to, which a recovery may have renumbered, and repeats a lost cancellation. */
     void adopt(Origin.Parent parent, boolean cancelled) {
         run.origin = run.origin.withParent(parent);
         if (cancelled && run.cancel == Execution.Cancel.NONE) {
@@ -330,7 +330,7 @@ record Transition(RunEdit run) {
         }
     }
 
-    /** The wait stays, so that a signal that comes in time for it is taken while the execution is parked. */
+    /** Parks the run. Its current wait stays open, so that a signal that arrives in time is still received. */
     private void park(JournalCommand.Park park) {
         run.state = WorkflowState.PARKED;
         run.failure = park.reason();

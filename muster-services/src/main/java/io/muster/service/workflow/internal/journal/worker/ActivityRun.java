@@ -44,11 +44,11 @@ final class ActivityRun {
     private static final ExponentialBackoff STALL =
             ExponentialBackoff.doubling(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-    /** If a later leader exists, the note with this text is refused, which ends this leader's work. */
+    /** The note of a fenced SQL step. If a later leader exists, writing it fails, which ends this leader's work. */
     private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
             + " Give each cluster on this database its own muster.cluster.name, and delete the row";
 
-    /** How often an attempt is repeated because the connection pool has timed out. */
+    /** The most times that an attempt is repeated because the connection pool has timed out. */
     private static final int POOL_TIMEOUTS_MAX = 10;
 
     private final JournalWorker worker;
@@ -73,7 +73,7 @@ final class ActivityRun {
     private long deadline;
     private @Nullable Long begunAt;
     private boolean timedOut;
-    /** While the code of an SQL step runs, a time by which its timeout has interrupted it. Otherwise null. */
+    /** While the code of an SQL step runs, the time by which its timeout will have interrupted it; else null. */
     private @Nullable Long sqlDeadline;
 
     /** When the attempt began to wait for a permit, or null. */
@@ -162,7 +162,7 @@ final class ActivityRun {
                 Duration.ofNanos(nanos).toMillis(), worker.leader().node().id());
     }
 
-    /** Returns whether the attempt has waited for a permit long enough for an operator to wonder. */
+    /** Returns whether the attempt has waited for a permit long enough to be shown to operators. */
     boolean waitsForPermit() {
         Long since = queuedAt;
         return since != null && host.nanoTime() - since >= NOTABLE_WAIT.toNanos();
@@ -194,7 +194,8 @@ final class ActivityRun {
             while (result instanceof SqlSteps.Stalled || result instanceof SqlSteps.Fenced) {
                 String reason = result instanceof SqlSteps.Stalled stalled ? stalled.reason() : FENCED;
                 progress.refused("activity '" + type.name() + "' waits for the database: " + Causes.of(reason), reason);
-                // One quick repetition, as after a deadlock, is not worth an entry.
+                // The first stall is not logged in the journal, because one quick repetition, as after a deadlock, is
+                // normal.
                 if (!noted && stalls > 0) {
                     noted = writer.write(
                             new JournalCommand.Note("the database, for activity '" + type.name() + "': " + reason));
@@ -220,7 +221,7 @@ final class ActivityRun {
         }
     }
 
-    /** Returns null, without an attempt, if the journal has no room for a result. */
+    /** Runs the activity once. Returns null without running it if the journal has no room for a result. */
     private SqlSteps.@Nullable Result once(Bytes arguments) throws InterruptedException {
         ActivityPermits permits = worker.engine().catalog().monitor().permits();
         queuedAt = host.nanoTime();
@@ -254,7 +255,7 @@ final class ActivityRun {
                 result = call(arguments);
             } finally {
                 boolean late = leave();
-                // Code may answer the interrupt by returning, with its work half done.
+                // An interrupted attempt counts as timed out even if it returns, as its work may be half done.
                 result = late ? timeout() : result;
                 deactivate.run();
                 span.end(
@@ -274,8 +275,9 @@ final class ActivityRun {
     }
 
     /**
-     * Keeps an exhausted pool from using up the retries. Code without retries is not repeated, because it may have had
-     * an effect before it asked for the connection. A total timeout counts only recorded attempts.
+     * Turns a timeout of the connection pool into a stall, so that it uses up no retry. An activity without retries is
+     * not repeated, because it may have had an effect before it asked for the connection. Nor is one with a total
+     * timeout, which counts only recorded attempts.
      */
     private SqlSteps.Result stalledAtPool(SqlSteps.Result result) {
         return result instanceof SqlSteps.Failed failed
@@ -320,7 +322,7 @@ final class ActivityRun {
         }
     }
 
-    /** Looks up an SQL step that the journal knows to have committed. The sweep may have deleted its row since. */
+    /** Looks up an SQL step that has committed before, and never reruns it, even if its row has been swept. */
     private SqlSteps.Result withoutRepeating(SqlSteps.Step sqlStep) {
         AtomicBoolean swept = new AtomicBoolean();
         SqlSteps.Result result = worker.engine().sql().run(sqlStep, connection -> {
@@ -372,7 +374,7 @@ final class ActivityRun {
                                 step.run().origin().runId().toString()));
     }
 
-    /** Runs before the commit, because SQL whose result the log refuses must not take effect. */
+    /** Throws if a result does not fit a command. It runs before the SQL commits, so that the SQL rolls back. */
     private void requireFits(Bytes result) {
         try {
             writer.requireFits(
@@ -409,7 +411,7 @@ final class ActivityRun {
         return new SqlSteps.Failed(type.timedOut(limit));
     }
 
-    /** Interrupts an attempt that is overdue, later fails it, and returns the time until either. */
+    /** Interrupts an overdue attempt, and fails it if it does not return. Returns the time until the next check. */
     Duration enforceTimeout() throws InterruptedException {
         if (sql) {
             // An SQL step enforces its own timeout. Once its code has returned, only it knows whether it has committed.
@@ -468,7 +470,7 @@ final class ActivityRun {
     private void write(SqlSteps.Result result) throws InterruptedException {
         Throwable cause = result instanceof SqlSteps.Failed failed ? failed.cause() : null;
         if (cause != null && worker.leader().stopping()) {
-            // The shutdown may have caused it, so the next leader repeats the attempt.
+            // The shutdown may have caused the failure. It is not recorded, so the next leader repeats the attempt.
             return;
         }
         JournalCommand.Timing timing = timing();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the activities of one shard that keep failing. Their age is in the journal, so it outlasts a leader. */
 final class FailingSteps {
-    /** Bounds the time for which the shard is read. */
+    /** The most activities examined, which bounds the duration of the shard read. */
     private static final int EXAMINED_MAX = 1000;
 
     private FailingSteps() {}

@@ -54,8 +54,9 @@ final class FormerStepMatcher {
     /**
      * Returns the command by which a call repeats a step, or empty for a new effect. No step is repeated twice.
      *
-     * @param mayHaveBegun whether the call may have been in flight at the latest retry. It then keeps the key of its
-     *     position, unless an earlier retry has taken a step out of it and the code has not reached it since
+     * @param mayHaveBegun whether the call may have been in flight at the latest retry. It then keeps the idempotency
+     *     key of its position, unless an earlier retry has removed a step from that position and the code has not
+     *     reached that step since
      */
     Optional<JournalCommand.Repeat> take(Made call, boolean mayHaveBegun) {
         List<FormerSteps.Step> here = untaken(byPlace.get(new Place(call.kind(), call.name(), call.slot())));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class HeldResults {
     private static final int BYTES_MAX = 32 << 10;
 
-    /** More than the encoding adds to the texts and values of a step. */
+    /** An upper bound on the bytes that the encoding adds to the texts and values of a step. */
     private static final int STEP_OVERHEAD = 200;
 
     private final int round;

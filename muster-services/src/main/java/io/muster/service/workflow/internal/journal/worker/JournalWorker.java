@@ -53,7 +53,10 @@ public final class JournalWorker implements PartWorker {
     private final ShardLeader<JournalState, JournalCommand, JournalReply> leader;
     private final Map<Long, Wakeup> live = new HashMap<>();
     private final LinkedHashSet<Long> queued = new LinkedHashSet<>();
-    /** For each run, how many of its activities wait for a service. Such a run may be waiting for a queued one. */
+    /**
+     * For each run, how many of its activities wait for a Muster service. Such runs do not count against the thread
+     * limit, because they may be waiting for a queued run.
+     */
     private final Map<Long, Integer> blocked = new HashMap<>();
 
     private final ResidentRuns residents = new ResidentRuns();
@@ -133,7 +136,7 @@ public final class JournalWorker implements PartWorker {
     private void sweep() {
         AtomicReference<@Nullable Set<String>> open = new AtomicReference<>();
         engine.sql().sweep(leader.shard().name(), ActivityRun.SQL_PREFIX, step -> {
-            // The rows in question are days old, so one view of the open runs serves the whole sweep.
+            // The swept rows are days old, so one read of the open runs serves the whole sweep.
             Set<String> runs = open.updateAndGet(known ->
                     known != null ? known : leader.read(state -> state.tables().unsettledRunNames()));
             String run = step.substring(ActivityRun.SQL_PREFIX.length(), step.lastIndexOf(':'));
@@ -165,7 +168,7 @@ public final class JournalWorker implements PartWorker {
         }
     }
 
-    /** Tells the queue of a rated permit, without waiting, that its holder begins now. */
+    /** If the permit is from a rate-limited queue, tells the queue asynchronously that its holder begins. */
     void reportBegun(TicketTable.@Nullable Ticket ticket) {
         if (ticket != null && ticket.phase() == TicketTable.Phase.GRANTED_RATED) {
             leader.startHelper("muster-queue", () -> leader.write(new JournalCommand.Begun(ticket.id())));
@@ -233,7 +236,7 @@ public final class JournalWorker implements PartWorker {
                 startQueued();
             }
         }
-        // A notice that came while the thread was unwinding has woken no replay.
+        // Offers the run again, because a notice that came while its thread was unwinding has started no replay.
         if (replayed && leader.accepting() && runnable(serial) != null) {
             offer(serial);
         }
@@ -275,7 +278,8 @@ public final class JournalWorker implements PartWorker {
                 leaveQueues(run);
                 ending = unrunnable.blocksScheduleForGood(key, run) ? failed(unreadable.getMessage()) : null;
             } else if (ending instanceof Ending.Parked && UnrunnableRuns.blocksSchedule(run)) {
-                // A parked occurrence would stop its schedule, although the later ones may have another argument.
+                // A scheduled run with an undecodable input fails instead. Parking it would stop its schedule, although
+                // later runs may have another input.
                 ending = type.misfit(Objects.requireNonNull(run.runInput()))
                         .map(JournalWorker::failed)
                         .orElse(ending);

@@ -73,7 +73,7 @@ final class LiveSteps extends ReplaySteps {
 
     private Execution execution;
     private @Nullable FormerStepMatcher former;
-    /** Whether no earlier leader can have come as far as this replay, so that none has begun its next activity. */
+    /** Whether this replay is past the point that any earlier leader reached, so none began its next activity. */
     private boolean ahead;
 
     /** Whether an attempt has been sent to its queue since the latest look at the journal. */
@@ -108,8 +108,8 @@ final class LiveSteps extends ReplaySteps {
     }
 
     /**
-     * Repeats a refused read for as long as this node leads. A suspension would lose track of the running attempts,
-     * and the next replay would start them again or cancel their steps.
+     * Reads the shard, and repeats a refused read while this node leads. Suspending instead would lose track of the
+     * running attempts, and the next replay would start them again or cancel their steps.
      */
     private <T> @Nullable T readState(Function<JournalTables, @Nullable T> query) {
         while (true) {
@@ -201,7 +201,10 @@ final class LiveSteps extends ReplaySteps {
         recordWithdrawals(List.of(slot));
     }
 
-    /** An attempt that runs, or that an earlier leader may have begun, keeps its step open until it has an outcome. */
+    /**
+     * Writes the withdrawal of steps. A step whose attempt runs, or may have been begun by an earlier leader, stays
+     * open until it has an outcome.
+     */
     private void recordWithdrawals(List<Integer> slots) {
         if (calls() < length() || level() < Levels.JOBS_AND_RETRIES) {
             return;
@@ -229,7 +232,7 @@ final class LiveSteps extends ReplaySteps {
         }
         boolean notBegun = ahead || kind != HistoryEntry.Kind.ACTIVITY;
         if (!notBegun && cancelledWhileParked() && mode(slot) == Execution.Mode.CANCELLABLE) {
-            // The activity may be the one that ends the JVM, so it does not run again.
+            // The activity may be the one that crashes the JVM, so it does not run again.
             throw park(CANCELLED_WHILE_PARKED);
         }
         if (execution.cancel().pending() && mode(slot) == Execution.Mode.CANCELLABLE && notBegun) {
@@ -331,14 +334,15 @@ final class LiveSteps extends ReplaySteps {
     protected Slot await(int slot) {
         handOverValues();
         if (writer.hasValues() && !Waits.left(host, valuesDue).isPositive()) {
-            // The outcome of an activity carries no values, and a series of short ones writes nothing else.
+            // Writes the published values now. Activity outcomes do not carry them, and a series of short activities
+            // writes nothing else.
             write(new JournalCommand.Unchanged());
         }
         awaitLoneAttempt(slot);
         long statusDue = Waits.deadline(host, STATUS_DELAY);
         long lingerEnd = Waits.deadline(host, LINGER);
         while (true) {
-            // Before the look: an attempt that has finished here has its entry in the state.
+            // Runs before the journal is read, so that the read shows the outcome of every finished attempt.
             Duration pause = supervise();
             recordWithdrawals(List.copyOf(withdrawn));
             RunView view = look(slot);
@@ -381,7 +385,10 @@ final class LiveSteps extends ReplaySteps {
         }
     }
 
-    /** Sets or clears the note that attempts wait for a permit. Every outcome clears it, so at most once a second. */
+    /**
+     * Sets or clears the note that attempts wait for a permit. It writes at most once a second, because every outcome
+     * clears the note again.
+     */
     private void notePermitWait() {
         if (Waits.left(host, nextPermitNote).isPositive()) {
             return;
@@ -396,7 +403,7 @@ final class LiveSteps extends ReplaySteps {
         }
     }
 
-    /** Saves a look at the journal, which cannot matter before the only attempt ends or a notice comes. */
+    /** If only one attempt runs, waits for its end or a notice. Reading the journal earlier would be useless. */
     private void awaitLoneAttempt(int slot) {
         boolean lone = open.size() == 1 && withdrawn.isEmpty();
         if (lone && execution.stall().isEmpty() && running.contains(slot) && !writer.statusChanged()) {
@@ -408,7 +415,7 @@ final class LiveSteps extends ReplaySteps {
     }
 
     private void startDue(int awaited, RunView view) {
-        // A resumed compensation is the only step that is pending again after the code had passed it.
+        // Waiting before the end of the journal is a mismatch, unless the step is a resumed compensation.
         if (calls() < length() && (view.slot() == null || mode(awaited) != Execution.Mode.SHIELDED)) {
             throw park(difference(firstUnreached(), "waits for slot " + awaited));
         }
@@ -460,7 +467,7 @@ final class LiveSteps extends ReplaySteps {
         }
     }
 
-    /** Waits for the attempts that still run, so that no later replay runs one beside itself. */
+    /** Waits for the running attempts, so that a later replay does not start one that is still running. */
     void drain() throws InterruptedException {
         try {
             awaitAttempts();
@@ -484,7 +491,7 @@ final class LiveSteps extends ReplaySteps {
         published.put(name, value);
     }
 
-    /** Passes the published values on once the replay has ended, so that it never shows older ones again. */
+    /** Passes published values to the writer once the replay has caught up, so old values never reappear. */
     void handOverValues() {
         if (!replaying() && !published.isEmpty()) {
             valuesDue = writer.hasValues() ? valuesDue : Waits.deadline(host, STATUS_DELAY);

@@ -13,7 +13,7 @@ public final class ResidentRuns {
     public static final int STEPS_MIN = 64;
     static final long BYTES_MAX = 8L << 20;
 
-    /** The allowance for a stack and a context. It also bounds the number of threads. */
+    /** The estimated bytes of a thread's stack and context. This also bounds the number of threads. */
     static final long THREAD_BYTES = 128L << 10;
 
     private final Map<Long, Resident> residents = new TreeMap<>();
@@ -21,7 +21,10 @@ public final class ResidentRuns {
 
     private record Resident(long serial, int steps, long bytes) {}
 
-    /** Returns whether a run may keep its thread. It displaces shorter journals, whose runs learn it when they ask. */
+    /**
+     * Returns whether a run may keep its thread. It may displace runs with fewer steps, which find out at their next
+     * call.
+     */
     synchronized boolean keep(long serial, int steps, long journalBytes) {
         release(serial);
         Resident run = new Resident(serial, steps, THREAD_BYTES + journalBytes);

@@ -30,7 +30,7 @@ final class RunWriter {
     private volatile String storedStatus;
     private volatile ShardLeader.@Nullable Permit permit;
 
-    // Guarded by this object.
+    // The published values that no log entry has carried yet. Guarded by this object.
     private final SortedMap<String, Bytes> unwritten = new TreeMap<>();
 
     RunWriter(JournalWorker worker, Execution run, ShardLeader.@Nullable Permit permit) {
@@ -82,7 +82,10 @@ final class RunWriter {
         return !unwritten.isEmpty() && leader.level() >= Levels.JOBS_AND_RETRIES;
     }
 
-    /** Only the run's own thread takes values, so that an older one never overtakes a newer one. */
+    /**
+     * Removes and returns the unwritten values. Only commands of the run's own thread get them, so that an older value
+     * never overtakes a newer one.
+     */
     private synchronized SortedMap<String, Bytes> takeValues(JournalCommand.Progress progress) {
         if (unwritten.isEmpty()
                 || progress instanceof JournalCommand.Attempted
@@ -94,7 +97,7 @@ final class RunWriter {
         return taken;
     }
 
-    /** Returns whether the run was still open. */
+    /** Writes a command of the run, and returns whether the run was still open. */
     boolean write(JournalCommand.Progress progress) throws InterruptedException {
         String text = status;
         boolean compensating = compensations != null;
@@ -165,7 +168,7 @@ final class RunWriter {
         try {
             commit(advance(null, new JournalCommand.Unchanged(), new TreeMap<>(Map.ofEntries(value)), null));
         } catch (CommandRejectedException tooLarge) {
-            // A run that cannot be parked would be replayed without end. Its next replay publishes the value again.
+            // A Park goes on without the value, or the run would be replayed forever. The next replay publishes it.
             if (!(next instanceof JournalCommand.Park)) {
                 throw tooLarge;
             }
@@ -194,7 +197,7 @@ final class RunWriter {
         return journalFull;
     }
 
-    /** Lets other inherited work run, once this run has shown that it does not end the JVM. */
+    /** Lets other work from an earlier leader run, once this run has shown that it does not crash the JVM. */
     synchronized void releasePermit() {
         ShardLeader.Permit held = permit;
         permit = null;

@@ -66,7 +66,7 @@ final class RunningAttempts {
         refusals.clear();
     }
 
-    /** Forgets finished attempts, enforces timeouts, and returns the time until the next of those. */
+    /** Forgets finished attempts, enforces timeouts, and returns the time until the next timeout is due. */
     Duration supervise() throws InterruptedException {
         Duration next = Driver.IDLE;
         for (var each = running.entrySet().iterator(); each.hasNext(); ) {

@@ -92,7 +92,7 @@ final class UnrunnableRuns {
         return cancelled(key, run) && !tables.hasEffects(run);
     }
 
-    /** Returns whether no member can run an occurrence, which keeps the later ones of its schedule from starting. */
+    /** Returns whether a scheduled run blocks the later runs of its schedule, and no member can run it. */
     boolean blocksScheduleForGood(RunKey key, Execution run) {
         return blocksSchedule(run) && waiting.stranded(name(key));
     }
