@@ -37,7 +37,7 @@ final class ConcurrencyLimit {
     private long changedAt;
     /** Since when the pool has been exhausted although no attempt is in a call, or null. */
     private @Nullable Long unexplainedSince;
-    /** The most attempts blocked elsewhere since {@code unexplainedSince}. Fewer are if other code has the pool. */
+    /** The peak of blocked attempts since {@code unexplainedSince}. Their number falls if other code has the pool. */
     private int mostBlocked;
     /** When the attempts were last found to hold connections outside calls, or null. */
     private @Nullable Long holdingAt;
