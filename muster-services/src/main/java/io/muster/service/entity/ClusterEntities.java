@@ -50,7 +50,7 @@ public interface ClusterEntities {
     List<StoredMessage> messages(StoredMessage.State state, String after, int limit);
 
     /**
-     * Puts a dead letter at the end of its entity's inbox, with all its deliveries.
+     * Puts a dead letter at the end of its entity's inbox, and resets its count of failed deliveries.
      *
      * @param messageId its id
      * @return false if there is no such dead letter

@@ -20,7 +20,7 @@ public final class EntityType<T> {
     private final Builder<T> settings;
 
     /**
-     * One object of each entity.
+     * One of the objects that make up each entity: its main instance, or an RPC group.
      *
      * @param interfaces the interfaces whose calls it receives
      * @param factory creates it, before its first call
@@ -32,7 +32,7 @@ public final class EntityType<T> {
         }
     }
 
-    /** Connects a container. All methods may be called on any thread. */
+    /** Integrates entities with a container, such as CDI. All methods may be called on any thread. */
     public interface Container {
         /**
          * Runs user code, for example in a request context.
@@ -47,7 +47,7 @@ public final class EntityType<T> {
         }
 
         /**
-         * Ends an object that a factory has created. By default an {@link AutoCloseable} is closed.
+         * Disposes of an object that a factory has created. By default an {@link AutoCloseable} is closed.
          *
          * @param instance the object
          * @throws Exception if that fails, which is logged
@@ -170,7 +170,7 @@ public final class EntityType<T> {
         }
 
         /**
-         * Adds an RPC group.
+         * Adds an RPC group: a further object of each entity, which receives the calls of its own interfaces.
          *
          * @param factory creates its object for one entity
          * @param interfaces the interfaces with {@link Rpc} methods that the object implements

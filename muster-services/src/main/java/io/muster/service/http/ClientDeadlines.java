@@ -44,7 +44,7 @@ final class ClientDeadlines {
         }
     }
 
-    /** Limits {@code readNBytes}, with which the API reads a whole body. */
+    /** Wraps a request body so that {@code readNBytes}, with which the API reads a whole body, has the time limit. */
     InputStream limit(InputStream body) {
         return new FilterInputStream(body) {
             @Override
@@ -59,7 +59,10 @@ final class ClientDeadlines {
         };
     }
 
-    /** Limits each write, so that a long download or stream continues while its client reads. */
+    /**
+     * Wraps a response body so that the time limit applies to each write. A long download or stream therefore continues
+     * for as long as its client reads.
+     */
     OutputStream limit(OutputStream body) {
         return new OutputStream() {
             @Override

@@ -117,7 +117,10 @@ public final class ManagementServer implements AutoCloseable {
         }
     }
 
-    /** A failure leaves the exchange open, so the server breaks the connection and a partial body is not complete. */
+    /**
+     * Handles one request. On a failure the exchange is not closed, so the server breaks the connection and the client
+     * cannot mistake a partial body for a complete one.
+     */
     private void handle(HttpExchange exchange) throws IOException {
         deadlines.end();
         ApiResponse response = answer(exchange);

@@ -66,7 +66,10 @@ public final class CallContexts {
         }
     }
 
-    /** Returns the values of the calling thread. A failure of a carrier fails the call, which would lack its tenant. */
+    /**
+     * Captures the context values of the calling thread. If a carrier fails, the call fails too, because it would
+     * otherwise run without a value such as its tenant.
+     */
     public SortedMap<String, String> capture(Tracer tracer) {
         SortedMap<String, String> values = new TreeMap<>();
         int characters = 0;
@@ -94,7 +97,9 @@ public final class CallContexts {
         return values;
     }
 
-    /** Starts a span under the caller whose values these are, or else in the trace of a key. */
+    /**
+     * Starts a span whose parent is the trace parent in {@code values}. Without one, {@code trace} selects the trace.
+     */
     public static Tracer.Span startSpan(
             Tracer tracer, Map<String, String> values, String trace, String name, Map<String, String> attributes) {
         return tracer.start(values.get(TRACE_PARENT), values.get(TRACE_STATE), trace, name, attributes);
@@ -147,7 +152,9 @@ public final class CallContexts {
         }
     }
 
-    /** The application's code has already had its effect, so this failure must not replace its outcome. */
+    /**
+     * Runs a carrier's clean-up and only logs a failure, which must not replace the outcome of the application's code.
+     */
     private static void runQuietly(Runnable undo) {
         try {
             undo.run();

@@ -52,8 +52,8 @@ final class GroupUpgrader<C> {
         }
         driver.start(() -> {
             if (reached()) {
-                // Asking now lets the first command of a higher level pass later, while a member of another release is
-                // down.
+                // Asks the members for their levels now. The remembered answers later admit the first command of a
+                // higher level, even if a member with another Muster version is then down.
                 if (state.appliedLevel() >= state.newestLevel()
                         || levels.unconfirmed(members(), state.newestLevel(), MemberLevels.WAIT)
                                 .isEmpty()) {
@@ -67,7 +67,10 @@ final class GroupUpgrader<C> {
         return driver::stop;
     }
 
-    /** Makes one attempt before this node's first write, so that a restored group applies it at the new level. */
+    /**
+     * Tries once to raise the level before this node's first write, so that a restored group applies it at the new
+     * level.
+     */
     void beforeWrite(WriteOptions options) {
         if (tried || reached()) {
             return;
@@ -102,7 +105,9 @@ final class GroupUpgrader<C> {
         return reported.accumulateAndGet(group.leader().level(timeout), Math::max);
     }
 
-    /** Returns the level that the leader has reported to this client. One below the upgrade's is asked for again. */
+    /**
+     * Returns the level that the leader has reported to this client. Asks again while it is below the upgrade's level.
+     */
     int reportedLevel() {
         if (!reached() && !Waits.left(group.host(), askAgainAt).isPositive()) {
             group.leader().peekLevel().ifPresent(level -> reported.accumulateAndGet(level, Math::max));
@@ -123,7 +128,7 @@ final class GroupUpgrader<C> {
         }
         Optional<String> member = levels.unsupported(members(), needed);
         if (member.isPresent()) {
-            // The member may be starting.
+            // Waits and asks again, because the member may be starting.
             Waits.doneUninterruptibly(group.host(), new CompletableFuture<>(), ASK_AGAIN_AFTER);
             member = levels.unsupported(members(), needed);
         }
@@ -146,7 +151,8 @@ final class GroupUpgrader<C> {
 
     private void attempt(WriteOptions options) {
         ClusterStatus status = group.node().glance(group.group().name());
-        // A release that numbers its recoveries has chosen the members, so an absent one is not waited for.
+        // After a numbered recovery, absent members are not waited for: a Muster version that numbers its recoveries
+        // has chosen the members.
         if (Recoveries.numberOf(status.term()) > 0
                 || levels.allConfirm(status.members(), state.levelOf(upgrade), MemberLevels.WAIT)) {
             MemberLevels.raise(status.group(), () -> group.callAtAnyLevel(upgrade, options));

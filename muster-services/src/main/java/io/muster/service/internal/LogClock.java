@@ -22,13 +22,15 @@ public final class LogClock {
     /** Records the log time of a command that was sent at the given monotonic time and has just been answered. */
     public void observe(Instant logTime, long sent) {
         correct(logTime);
-        // The time that the answer took is no difference between the clocks.
+        // A lag within the command's round trip is latency, not a difference between the clocks.
         if (offset.isNegative() && offset.negated().compareTo(Duration.ofNanos(observedAt - sent)) <= 0) {
             offset = Duration.ZERO;
         }
     }
 
-    /** Sets the estimate to a log time that has just been reported, after the estimate proved too late. */
+    /**
+     * Sets the estimate to a log time that has just been reported, after the estimate proved to be ahead of the log.
+     */
     public void correct(Instant logTime) {
         observed = logTime;
         observedAt = host.nanoTime();

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
  * Decides whether a service may raise the level of its commands, by asking the members which level they apply. Service
  * groups and shards both use it. This class is thread-safe.
  *
- * <p>The leader's own check of a command trusts a member that it has not met. That suits a command that the application
- * sends. A service raises its level by itself, so it needs an answer from every member. For the first use of a feature,
- * what the members remember of an absent one is enough.
+ * <p>The leader's usual check assumes that a member it has never met supports a command. That suffices for commands of
+ * the application. An automatic upgrade needs more: an answer from every member. When the application first uses a
+ * feature, the other members' records of an absent member are enough.
  */
 public final class MemberLevels {
     /** The usual wait for the answers. */
@@ -30,7 +30,9 @@ public final class MemberLevels {
 
     private static final Duration ASK_EVERY = Duration.ofMillis(200);
 
-    /** A rolling restart takes a while, and needs no warning. */
+    /**
+     * How long a member may delay an upgrade before a warning is logged. A normal rolling restart should cause none.
+     */
     private static final Duration WARN_AFTER = Duration.ofMinutes(10);
 
     private final MusterNode node;
@@ -44,7 +46,7 @@ public final class MemberLevels {
 
     private long nextRound;
 
-    /** The last level that a member has answered, and the start of it that was running then. */
+    /** The last level that a member has reported, and the record of the incarnation that reported it. */
     private record Heard(int level, PeerRecord start) {}
 
     /**
@@ -86,7 +88,7 @@ public final class MemberLevels {
         }
     }
 
-    /** Returns a member that has not confirmed a level within a given wait. A later call takes later answers. */
+    /** Returns a member that has not confirmed a level within {@code wait}. Late answers count in a later call. */
     Optional<String> unconfirmed(List<Member> members, int needed, Duration wait) {
 
         Map<String, CompletableFuture<byte[]>> round = ask(others(members), needed);
@@ -114,7 +116,10 @@ public final class MemberLevels {
                 .findFirst();
     }
 
-    /** A member of another release may support the level too. Its answer holds until it starts again. */
+    /**
+     * Returns whether an absent member is known to support a level. It does if it last ran with the same commands as
+     * this node, or if it has reported the level and has not restarted since.
+     */
     private boolean isRemembered(String member, int needed, PeerRecords records) {
         Heard last = heard.get(member);
         return records.showFullSupport()
@@ -142,7 +147,10 @@ public final class MemberLevels {
         return answer.isDone() && !answer.isCompletedExceptionally();
     }
 
-    /** An answer may be slower than the wait, so a later call takes it. */
+    /**
+     * Returns each member's answer, which may still be pending. Asks new members, and periodically those that have not
+     * confirmed the level. Requests are kept between calls, because an answer may outlast one call's wait.
+     */
     private synchronized Map<String, CompletableFuture<byte[]>> ask(List<String> members, int needed) {
         boolean due = !Waits.left(node.host(), nextRound).isPositive();
         if (due) {

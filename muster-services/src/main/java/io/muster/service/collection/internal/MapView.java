@@ -162,7 +162,10 @@ final class MapView<K, V> extends AbstractMap<K, V> implements ReplicatedMap<K, 
                         : function.apply(present, slots.values().decode(original)));
     }
 
-    /** The inherited method compares with the function's argument, and never ends if the function changes it. */
+    /**
+     * Replaces each value. The inherited method would loop forever if the function modified its argument, because it
+     * uses that argument as the expected value.
+     */
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         given(function);

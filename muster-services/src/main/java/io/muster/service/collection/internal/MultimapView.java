@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Implements {@link ReplicatedMultimap} with one entry for each pair. Its key is the encoded key followed by the
- * encoded value; no encoded key is a prefix of another.
+ * Implements {@link ReplicatedMultimap} with one entry for each pair. The key of the entry is the encoded key followed
+ * by the encoded value. No encoded key is a prefix of another.
  */
 record MultimapView<K, V>(DataAccess access, Keys<K> keys, Keys<V> values)
         implements ReplicatedMultimap<K, V>, View<ReplicatedMultimap<K, V>> {
@@ -27,7 +27,7 @@ record MultimapView<K, V>(DataAccess access, Keys<K> keys, Keys<V> values)
     }
 
     private static Bytes keyOf(Bytes pair, Bytes value) {
-        // The entry may belong to a collection of another kind, which the operation then reports.
+        // Tolerates an entry of another kind of collection, whose key may be shorter. The operation reports that later.
         return Bytes.of(Arrays.copyOf(pair.array(), Math.max(0, pair.size() - value.size())));
     }
 

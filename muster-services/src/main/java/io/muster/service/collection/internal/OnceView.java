@@ -44,7 +44,7 @@ record OnceView<T>(RefView<T> ref) implements ReplicatedOnce<T>, View<Replicated
         } finally {
             watch.close();
         }
-        // A wait of zero ends before the watch has read anything.
+        // Reads once more, because with a timeout of zero the watch has not reported anything yet.
         return ref.at(Consistency.LOCAL)
                 .get()
                 .orElseThrow(() -> new TimeoutException("'" + name() + "' was not set within " + timeout));

@@ -25,7 +25,7 @@ final class PageIterator<T> implements Iterator<T> {
     private @Nullable T last;
     private boolean ended;
 
-    /** The function returns the elements after the given one, or the first ones for null. */
+    /** Creates an iterator. {@code pageAfter} returns the page after a given element, or the first page for null. */
     PageIterator(Function<@Nullable T, List<T>> pageAfter) {
         this.pageAfter = pageAfter;
     }
@@ -48,7 +48,7 @@ final class PageIterator<T> implements Iterator<T> {
         return StreamSupport.stream(unsized(elements.iterator(), 0), false);
     }
 
-    /** Streams must not rely on a size, which other nodes can change at any time. */
+    /** Returns a spliterator of unknown size, because other nodes can change the size at any time. */
     static <T> Spliterator<T> unsized(Iterator<T> elements, int traits) {
         return Spliterators.spliteratorUnknownSize(elements, traits | Spliterator.NONNULL | Spliterator.CONCURRENT);
     }

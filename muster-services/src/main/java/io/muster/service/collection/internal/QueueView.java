@@ -64,7 +64,10 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         return setValue(keys.encode(key), null, values.encode(value)) instanceof DataReply.Done;
     }
 
-    /** Equal values can have different bytes, as in {@link Slots#compareAndSet}. */
+    /**
+     * Compares by hash first. Equal values can have different bytes, so it then retries with the hash of the stored
+     * value if that is equal, as {@link Slots#compareAndSet} does.
+     */
     @Override
     public boolean compareAndSet(K key, V expected, V value) {
         Runnable limit = access.contentionLimit();
@@ -147,7 +150,8 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
             try {
                 values.requireWhole(taken.value());
             } catch (Unreadable newer) {
-                // This item has told the node of the newer build. It goes back, unless a later put has replaced it.
+                // Only this item has revealed that a newer build exists. Put it back, unless a later put has replaced
+                // it.
                 if (access.at(Consistency.LINEARIZABLE).find(taken.key()) == null) {
                     access.write(new DataCommand.Offer(
                             name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));
@@ -159,7 +163,10 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         return item(reply);
     }
 
-    /** Removes the first item only while it has the checked value, so that no unreadable item leaves the queue. */
+    /**
+     * Removes the first item if this build can read it whole. The removal is conditional on the value that was checked,
+     * so that no unreadable item leaves the queue.
+     */
     private Optional<Item<K, V>> pollIfReadable(boolean highest) {
         access.checkWritable();
         Runnable limit = access.contentionLimit();

@@ -25,7 +25,7 @@ final class Restrictions {
                 (name, before, after) -> published.compute(name, (key, old) -> after == null ? null : after.claims()));
     }
 
-    /** Any thread may call this method. */
+    /** Returns the claims that a collection requires. Any thread may call this method. */
     List<Claim> of(String name) {
         return published.getOrDefault(name, List.of());
     }

@@ -37,7 +37,8 @@ record Slots<V>(DataAccess access, Element<V> values) {
     }
 
     /**
-     * Equal values can have different bytes, such as after their class has gained a field; then it takes two entries.
+     * Replaces the value if it equals {@code expected}. Equal values can have different bytes, for example after their
+     * class has gained a field. A second write then compares with the stored bytes.
      */
     boolean compareAndSet(Bytes key, @Nullable V expected, @Nullable V value) {
         Runnable limit = access.contentionLimit();

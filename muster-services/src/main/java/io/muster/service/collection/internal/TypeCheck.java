@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the classes of one collection with those that other builds have written to it.
  *
- * @param place null if the types include no class of the application; the stored names of the types then suffice
+ * @param place the collection and this build's types for it; null if these include no class of the application, so that
+ *     comparing the stored type names suffices
  */
 record TypeCheck(Builds builds, @Nullable StoredPlace place) {
     /** Returns the check of the collection with a name and these types. */

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 interface View<S extends ReplicatedObject<S>> extends ReplicatedObject<S> {
     DataAccess access();
 
-    /** Returns the same collection with other access. */
+    /** Returns a view of the same collection that uses the settings of {@code other}, such as its consistency level. */
     S with(DataAccess other);
 
     @Override

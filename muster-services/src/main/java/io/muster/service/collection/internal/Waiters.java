@@ -31,14 +31,20 @@ final class Waiters {
     private final String incarnation;
     private final AtomicLong calls = new AtomicLong();
 
-    /** The lists are immutable, so that a notice takes no lock that a virtual thread may hold. */
+    /**
+     * The waiters of each collection. The lists are immutable, so that delivering a notice needs no lock that a virtual
+     * thread may hold.
+     */
     private final Map<String, List<Waiter>> byName = new ConcurrentHashMap<>();
 
     private volatile boolean stopped;
 
     /** What one call waits for. */
     interface Goal<T> {
-        /** Returns the result, if any. Unless {@code fresh} is set, this replica may decide that there is none. */
+        /**
+         * Tries once, and returns the result or empty. If {@code fresh} is false, an empty result may be based on a
+         * stale local read.
+         */
         Optional<T> attempt(boolean fresh);
 
         /** Returns whether a change needs another attempt. It runs on another thread, and must not block. */
@@ -47,7 +53,10 @@ final class Waiters {
         /** Returns a query whose number is positive if another attempt may succeed. A client waits for that. */
         DataQuery condition();
 
-        /** Returns whether only the longest waiting call is woken, which wakes the next when it ends. */
+        /**
+         * Returns whether the waiting calls compete. If so, a change wakes only the oldest, which wakes the next when
+         * it ends.
+         */
         default boolean competes() {
             return false;
         }
@@ -120,7 +129,7 @@ final class Waiters {
             }
             Duration pause = Waits.min(Waits.left(host, deadline), fresh ? RETRY_AFTER : Driver.IDLE);
             if (leader != null && !fresh && isNext(name, waiter)) {
-                // Each version ends one wait at most, so a condition that stays true does not make this loop spin.
+                // Passes the last version seen, so that a condition that stays true does not make this loop spin.
                 seen = leader.await(new DataReads.Await(name, goal.condition(), seen), pause)
                         .orElse(seen);
             } else {

@@ -44,7 +44,7 @@ final class Watch<K, V> implements Subscriber {
     private final Element<V> values;
     private final Consumer<Change<K, V>> watcher;
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** The version of the last content, which includes all changes up to it. */
+    /** The version of the last reported {@code Change.Reset}. Changes up to this version are not reported again. */
     private long covered;
 
     /** Set once this node has lacked a required claim. The watch then stays silent, because it has missed changes. */
@@ -76,7 +76,7 @@ final class Watch<K, V> implements Subscriber {
             return () -> watch.closed.set(true);
         }
         access.guard().check(access.name());
-        // Before the first read of the content, so that every later change has a notice.
+        // Registers the watch before the content is first read, so that every later change publishes a notice.
         access.table().watch(access.name(), 1);
         Runnable unsubscribe = access.group().subscribe(watch);
         return () -> {
@@ -92,7 +92,7 @@ final class Watch<K, V> implements Subscriber {
         ChangeFeed.Position position = ChangeFeed.Position.NONE;
         try {
             while (!closed.get() && !refused) {
-                // A watcher may leave the flag set.
+                // Clears the interrupt flag, which a watcher may have left set.
                 Thread.interrupted();
                 Optional<ChangeFeed.Batch> batch =
                         access.reads().feed().poll(new ChangeFeed.Poll(access.name(), only, position));
@@ -126,7 +126,7 @@ final class Watch<K, V> implements Subscriber {
         guarded(this::reportContent);
     }
 
-    /** The watcher and the classes of its keys and values are user code. */
+    /** Runs a report and logs any failure, because the watcher and the classes of its keys and values are user code. */
     private void guarded(Runnable report) {
         if (refused) {
             return;
@@ -160,7 +160,7 @@ final class Watch<K, V> implements Subscriber {
         }
     }
 
-    /** Waits for a replica that is still recovering; returns null if the watch or the node ends first. */
+    /** Reads the content, retrying while the replica is not ready. Returns null if the watch or the node ends first. */
     private DataQuery.@Nullable Found content() {
         while (!closed.get()) {
             try {

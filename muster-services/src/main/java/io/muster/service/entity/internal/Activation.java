@@ -31,7 +31,10 @@ final class Activation {
     final Map<String, Job> nested = new HashMap<>();
 
     final Set<Waiting> waits = new LinkedHashSet<>();
-    /** The wait that timed out in a failed delivery. The next delivery resumes it, so it lasts through the back-off. */
+    /**
+     * The wait for another entity that timed out in the last failed delivery. The next delivery resumes that wait, so
+     * the search for cycles counts it during the back-off too.
+     */
     @Nullable
     Waiting resumedWait;
 
@@ -42,11 +45,13 @@ final class Activation {
     boolean mailboxFirst;
     long usedAt;
 
-    /** When the stored calls are tried again, if this node could not read one of them or the state. */
+    /**
+     * The monotonic time until which stored calls are held back, because this node could not read a call or the state.
+     */
     @Nullable
     Long heldUntil;
 
-    /** Why the last stored call could not read the state, and when a call may run to look at it again. */
+    /** Why the last stored call could not read the state, and the monotonic time at which a call may try again. */
     record UnreadableState(Unreadable reason, long recheckAt) {}
 
     volatile @Nullable UnreadableState unreadableState;
@@ -67,7 +72,7 @@ final class Activation {
         default void withdraw() {}
     }
 
-    /** A wait of this entity, with the id of the call that it serves meanwhile; that id may be empty. */
+    /** A wait of this entity for a call to another. {@code serving} is the id of the waiting call, and may be empty. */
     record Waiting(String serving, NestedRequest.Wait on) {}
 
     Activation(Address address, EntityModel model) {
@@ -114,14 +119,17 @@ final class Activation {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
-            // An error counts as a failure of the call.
+            // An Error stays wrapped in the InvocationTargetException, so that it counts as a failure of the call.
             throw UserFailures.unlessCrash(Objects.requireNonNull(e.getCause())) instanceof Exception failure
                     ? failure
                     : e;
         }
     }
 
-    /** A factory may wait, so no lock is held; of two objects that concurrent calls create, one is disposed. */
+    /**
+     * Returns the object of a component, creating it if necessary. No lock is held, because a factory may block. If
+     * concurrent calls create two objects, one is disposed.
+     */
     private Object object(int component) {
         Object known = objects.get(component);
         if (known != null) {
@@ -137,7 +145,7 @@ final class Activation {
         return other == null ? made : other;
     }
 
-    /** Runs the {@link OnIdle} method of each object, and returns whether none objects to the removal. */
+    /** Runs the {@link OnIdle} method of each object, and returns false if any of them has returned false. */
     boolean mayGo() throws Exception {
         boolean may = true;
         for (int i = 0; i < objects.length(); i++) {
@@ -152,12 +160,12 @@ final class Activation {
         return may;
     }
 
-    /** Makes the next call end the objects and create new ones. */
+    /** Makes the next call dispose of the objects and create new ones. */
     void outdate() {
         outdated.set(true);
     }
 
-    /** Ends the objects; the next call creates new ones. */
+    /** Disposes of the objects; the next call creates new ones. */
     void reset() {
         for (int i = 0; i < objects.length(); i++) {
             Object object = objects.getAndSet(i, null);

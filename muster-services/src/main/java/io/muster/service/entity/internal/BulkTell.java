@@ -18,11 +18,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores many tells from one thread, a window at a time. Each tell keeps its own entry and idempotency key, so a
- * repetition may name more or fewer entities. Used for one call.
+ * Stores the tells of one {@code tellAll} call, on one thread. It submits a batch of them, the window, and awaits it
+ * before the next. Each tell has its own log entry and idempotency key, so a repeated call may name more or fewer
+ * entities.
  */
 final class BulkTell {
-    /** A shard may pass its limit by one window, because its size is checked before the window is applied. */
+    /**
+     * The bytes at which a window is full. A shard may exceed its size limit by one window, because its size is checked
+     * before the window is applied.
+     */
     private static final int WINDOW_BYTES = 256 << 10;
 
     private final EntityService service;
@@ -35,13 +39,13 @@ final class BulkTell {
         this.service = service;
     }
 
-    /** Returns the ids of the messages. */
+    /** Stores the tells, and returns the ids of their messages. */
     List<String> send(List<StoredTell> tells) {
         WorkflowThread.forbid("an entity");
         service.contexts().noteDirectCall("tell");
         int windowMax = Math.max(1, service.shards().node().config().limits().queue() / 4);
         for (StoredTell tell : tells) {
-            // Two writes in flight have no order.
+            // A second tell to one entity waits for the first, because writes in flight have no defined order.
             if (bytes >= WINDOW_BYTES || window.size() >= windowMax || window.containsKey(tell.to())) {
                 awaitWindow();
             }

@@ -42,7 +42,10 @@ final class CycleSearch {
         return search.explore() ? search.cycle().filter(cycle -> search.unchanged()) : Optional.empty();
     }
 
-    /** Follows all waits that hold up the own one. Returns false if one can go on or ranks before the own one. */
+    /**
+     * Collects all waits that block {@code own}, directly or indirectly. Returns false if one of them can proceed, or
+     * should fail in preference to {@code own}.
+     */
     private boolean explore() {
         ArrayDeque<Wait> open = new ArrayDeque<>(List.of(own));
         for (Wait wait = open.poll(); wait != null; wait = open.poll()) {
@@ -59,7 +62,10 @@ final class CycleSearch {
         return true;
     }
 
-    /** A call that can be withdrawn is preferred, because its failure leaves no effect behind. */
+    /**
+     * Returns whether {@code other} should fail in preference to {@code own}. A call that can be withdrawn is
+     * preferred, because its failure leaves no effect behind.
+     */
     private boolean ranksFirst(Wait other, Standing standing) {
         return standing.withdrawable() == standing(own).withdrawable()
                 ? ORDER.compare(other, own) < 0
@@ -70,7 +76,10 @@ final class CycleSearch {
         return Objects.requireNonNull(seen.get(wait));
     }
 
-    /** Returns a cycle if all waits lead back to the own one. Otherwise it only queues behind a deadlock. */
+    /**
+     * Returns a cycle if all collected waits lead back to {@code own}. Otherwise {@code own} only waits behind a
+     * deadlock of others, and the result is empty.
+     */
     private Optional<Cycle> cycle() {
         Map<Wait, List<Wait>> heldUp = new HashMap<>();
         seen.forEach((wait, standing) -> standing.behind()
@@ -97,7 +106,10 @@ final class CycleSearch {
         return Optional.of(new Cycle(path, standing(own).withdrawable()));
     }
 
-    /** The answers date from different moments. Waits that are seen twice have all existed between the two rounds. */
+    /**
+     * Probes all waits again, and returns whether the answers are the same. The first answers date from different
+     * moments. Only waits that are seen in both rounds are known to have existed at the same time.
+     */
     private boolean unchanged() {
         return seen.entrySet().stream()
                 .allMatch(entry -> probe.apply(entry.getKey().call()).equals(entry.getValue()));

@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One delivery of a persisted call, up to the entry that records its outcome. */
 final class Delivery implements Activation.Job {
-    /** How long an unreadable state is taken to be unchanged. An operator may have reset it meanwhile. */
+    /**
+     * How long an unreadable state is not read again. It is retried afterwards, because an operator may have reset it.
+     */
     private static final Duration STATE_RECHECK = Duration.ofMinutes(10);
 
     /** The start of the keys of entities in {@code muster_effect}. */
@@ -145,7 +147,10 @@ final class Delivery implements Activation.Job {
                 turn);
     }
 
-    /** The outcome matters more than the early removal of replies, so their ids are added only if they fit. */
+    /**
+     * Adds the ids of the turn's nested calls to {@code done}, so that their replies can be removed early. The ids are
+     * left out if the command would become too large, because recording the outcome matters more.
+     */
     private InboxCommand.Done withNested(InboxCommand.Done done, @Nullable Turn turn) {
         List<String> nested = turn == null ? null : turn.nested();
         if (nested == null) {
@@ -183,7 +188,8 @@ final class Delivery implements Activation.Job {
                     // The method may have answered the interrupt by returning, with its work half done.
                     throw new InterruptedException("this node no longer leads the shard");
                 }
-                // Before the commit, because SQL whose outcome the log refuses must not take effect.
+                // Checks the size before the commit, because the SQL must not take effect if the log would refuse its
+                // outcome.
                 leader.requireFits(done);
                 return Bytes.of(codec.encode(done));
             });
@@ -214,7 +220,7 @@ final class Delivery implements Activation.Job {
 
     private InboxCommand threw(Throwable thrown) throws InterruptedException {
         if (lastTurn != null && lastTurn.unreadable() != null) {
-            // This is not recorded: the message waits for a newer build.
+            // A placeholder that run() does not record: the message waits for a newer build.
             return new InboxCommand.Failed(message.id(), "", 0);
         }
         // The shutdown itself may have caused the failure, so the next leader delivers the message again.
@@ -226,7 +232,8 @@ final class Delivery implements Activation.Job {
             if (!leader.accepting()) {
                 throw new InterruptedException();
             }
-            // The message was dropped, so this changes no state. The thread must go on to the calls that wait.
+            // The message was dropped, so this command changes no state. Returning it lets the thread run the waiting
+            // calls.
             return new InboxCommand.Failed(message.id(), "cancelled", 0);
         }
         return method.declares(thrown)
@@ -265,7 +272,10 @@ final class Delivery implements Activation.Job {
                 dead ? -1 : backoff);
     }
 
-    /** An entity that waits for this message, or for one behind it, would still wait at the next delivery. */
+    /**
+     * Returns whether the delivery has failed because of a cycle of calls that the next delivery would meet again. That
+     * is the case while an entity waits for this message, or for one that is queued behind it.
+     */
     private boolean wouldRepeatCycle(Throwable thrown) {
         if (!NestedWait.reportsCycle(thrown) && (lastTurn == null || !lastTurn.hasEndedCycle())) {
             return false;

@@ -52,8 +52,8 @@ final class DirectCalls {
     }
 
     /**
-     * Completes the response now or from the entity's thread. This waits for a quorum. The id is empty unless an
-     * entity waits for the response.
+     * Serves a request, and completes {@code response} at once or later from the entity's thread. This method may block
+     * for a quorum. {@code id} identifies the call if another entity waits for it, and is otherwise empty.
      */
     void serve(DirectRequest request, String id, CompletableFuture<DirectResponse> response) {
         switch (request) {

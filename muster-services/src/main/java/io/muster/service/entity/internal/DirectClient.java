@@ -149,7 +149,7 @@ final class DirectClient {
             if (e.reason() != RequestException.Reason.NOT_SERVED) {
                 throw e;
             }
-            // The node runs an earlier release.
+            // The node runs an earlier Muster version, which does not serve nested requests.
             return sendPlain(node, request, limit);
         }
     }
@@ -189,7 +189,7 @@ final class DirectClient {
         public boolean hasNext() {
             while (next == page.elements().size() && page.stream() != 0) {
                 DirectRequest request = pull(false);
-                // After a lost page the stream must not go on with the next one.
+                // Invalidates the token first, so that the stream fails after a lost page instead of skipping it.
                 page = new DirectResponse.Page(0, page.stream(), List.of());
                 next = 0;
                 DirectResponse response = send(target.node(), target.address(), request, target.timeout());

@@ -15,9 +15,13 @@ sealed interface DirectRequest {
 
     ShardId shard();
 
-    /** Runs a method, unless it has waited longer than its caller does. A tell is answered at once. */
+    /**
+     * Runs a method, unless the caller's timeout of {@code millis} passes before it begins. A tell is answered at once.
+     */
     record Invoke(ShardId shard, InboxCommand.Call call, boolean tell, long millis) implements DirectRequest {}
 
-    /** Asks for the next page of a stream that was opened under a token, or closes it. */
+    /**
+     * Asks for the next page of a stream, or closes it. {@code token} is that of the leader which opened the stream.
+     */
     record Pull(ShardId shard, long token, long stream, boolean close) implements DirectRequest {}
 }

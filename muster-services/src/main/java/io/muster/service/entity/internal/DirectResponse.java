@@ -14,7 +14,7 @@ sealed interface DirectResponse {
 
     record Threw(Bytes failure) implements DirectResponse {}
 
-    /** Elements of a stream, whose number is 0 after the last page. */
+    /** One page of a stream. {@code stream} is the number of the open stream, or 0 if this is the last page. */
     record Page(long token, long stream, List<Bytes> elements) implements DirectResponse {}
 
     /** Nothing has run, and the request may be sent again. */

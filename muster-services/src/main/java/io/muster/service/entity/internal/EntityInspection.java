@@ -35,7 +35,7 @@ public final class EntityInspection {
         this.registry = ((EntityService) entities).registry();
     }
 
-    /** Returns the first states of a type whose ids follow one. */
+    /** Returns up to {@code limit} saved states of a type whose entity ids sort after {@code after}. */
     public List<SavedState> list(String type, String after, int limit) {
         if (limit < 1 || limit > PAGE_MAX) {
             throw new IllegalArgumentException("a page of " + limit + " entities: use 1 to " + PAGE_MAX);
@@ -65,13 +65,15 @@ public final class EntityInspection {
                 .map(state -> new Shown(type, id, state.size(), json(type, state)));
     }
 
-    /** Only the class of a state tells which of its values are sensitive. */
+    /**
+     * Formats a state as JSON. This needs the state's class, because only the class tells which values are sensitive.
+     */
     private String json(String type, Bytes state) {
         for (TypeCodec<Object> codec : registry.stateCodecs(type)) {
             try {
                 return Excerpt.ofCommand(codec, codec.decode(state.array()));
             } catch (MalformedValueException e) {
-                // The entity saves another class in this state.
+                // The state was saved as another class, so the next codec is tried.
             }
         }
         throw new ServiceException(

@@ -144,7 +144,10 @@ public final class EntityModel {
                 Map.of("an argument", arguments.codecs(), "the result", result == null ? List.of() : List.of(result)));
     }
 
-    /** A method that implements a generic one has a bridge with the declared parameters and the same annotations. */
+    /**
+     * Returns whether the implementation of a method has {@code @Transactional}. Matching the declared parameter types
+     * also works for a generic method, because its bridge method has those types and the same annotations.
+     */
     private boolean transactional(Method declared) {
         return type.classes().stream()
                 .filter(declared.getDeclaringClass()::isAssignableFrom)

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Assembles the entities of one node on its shards. */
 public final class EntityModule implements ServiceModule, ProblemSource {
-    /** The dead letters of a shard whose failures are read for the list of problems. */
+    /** How many dead letters of each shard are read to find their causes for the list of problems. */
     private static final int SAMPLE = 100;
 
     private final ShardModule shards;
@@ -102,7 +102,10 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         };
     }
 
-    /** Answers on a new thread, because the worker's lock may be taken. */
+    /**
+     * Runs {@code code} on a new thread, because it may block on the worker's lock. The result is {@code withoutLeader}
+     * if this node does not lead the shard.
+     */
     private <T> CompletableFuture<T> answer(
             Host host, NestedRequest.Call call, T withoutLeader, BiConsumer<NestedCalls, CompletableFuture<T>> code) {
         EntityWorker worker = workers.get(call.shard());
@@ -150,7 +153,7 @@ public final class EntityModule implements ServiceModule, ProblemSource {
                                 .map(letter -> kind.inCluster(
                                         letter.call().to().type(), Causes.of(letter.failure()), 1, letter.failure()))
                                 .toList();
-                        // A second look may count letters that are newer than the page.
+                        // Counts only if the page is full, because the count may include letters newer than the page.
                         return sample.size() < page.limit()
                                 ? sample
                                 : Findings.sampled(
@@ -169,7 +172,7 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         tell.send(Objects.requireNonNull(service, "the entities have not started"), idempotencyKey);
     }
 
-    /** The shards have already ended the workers. */
+    /** Does nothing, because the shard module has already ended the workers. */
     @Override
     public void stop() {}
 }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Applies the keys under {@code muster.entity} to entity types. */
+/** Applies the configuration properties under {@code muster.entity} to entity types. */
 public final class EntityOverrides {
     private static final String PREFIX = "muster.entity.";
     private static final List<String> ATTRIBUTES =
@@ -32,7 +32,10 @@ public final class EntityOverrides {
         values.keySet().removeIf(key -> !key.startsWith(PREFIX));
     }
 
-    /** An environment variable keeps neither the case nor the separators of a name. */
+    /**
+     * Returns whether a property name refers to this type and attribute. Case and separators are ignored, because an
+     * environment variable preserves neither.
+     */
     private static boolean names(String key, String type, String attribute) {
         return folded(key).equals(folded(PREFIX + type + attribute));
     }
@@ -47,7 +50,10 @@ public final class EntityOverrides {
                 .min(Comparator.comparing(key -> !key.startsWith(PREFIX + type + ".")));
     }
 
-    /** The key for all types counts only where a type has left the attribute at its default. */
+    /**
+     * Returns the configured value of an attribute. A property for all types applies only if the type has left the
+     * attribute at its default.
+     */
     private Optional<String> value(EntityType<?> type, String attribute, Function<EntityType<?>, Object> declared) {
         return key(type.name(), attribute)
                 .or(() -> key("", attribute).filter(key -> declared.apply(type).equals(declared.apply(DEFAULTS))))

@@ -110,7 +110,10 @@ final class EntityRegistry {
         return known != null ? known : newStateCodec(type);
     }
 
-    /** Returns the saved states of all entities of a type, as a class reads them. */
+    /**
+     * Returns the {@code StoredPlace} for the saved states of an entity type, when they are read as the class {@code
+     * type}.
+     */
     StoredPlace statePlace(String entityType, Class<?> type) {
         TypeCodec<Object> codec = stateCodec(type);
         return statePlaces.computeIfAbsent(

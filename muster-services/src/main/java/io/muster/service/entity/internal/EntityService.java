@@ -267,7 +267,7 @@ final class EntityService implements ClusterEntities {
                 Collection<String> ids, @Nullable String key, Function<String, EntityRef.Tell<T>> tells) {
             Turn turn = Turn.current();
             if (key == null && turn != null && turn.message() != null) {
-                // They are committed with the result of the running method.
+                // In a persisted method, tells without a key are committed with the method's result.
                 return Entities.super.tellAll(ids, null, tells);
             }
             if (key != null && Set.copyOf(ids).size() < ids.size()) {

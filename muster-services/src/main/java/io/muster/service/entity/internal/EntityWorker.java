@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 final class EntityWorker implements PartWorker {
     private static final int INSTANCES_MAX = 10_000;
 
-    /** From here on each new instance evicts an idle one, which takes a moment. */
+    /**
+     * The number of instances on a node from which each new one evicts an idle one. It is below {@code INSTANCES_MAX}
+     * because an eviction takes a moment.
+     */
     private static final int CROWDED = 9_000;
 
     private static final int UNKNOWN_NAMES_MAX = 100;
@@ -50,7 +53,7 @@ final class EntityWorker implements PartWorker {
     private final NestedCalls nested;
     private final AtomicLong lastId = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
-    /** In the order of their last use. */
+    /** The entities in memory, the least recently used first. */
     private final LinkedHashMap<Address, Activation> entities = new LinkedHashMap<>();
 
     private final Set<String> unknown = new HashSet<>();
@@ -151,7 +154,7 @@ final class EntityWorker implements PartWorker {
                         "the entity type '" + address.type() + "'");
                 return;
             }
-            // A notice may be older than the delivery of its message.
+            // Checks for a waiting message, because the one that caused the notice may have been delivered already.
             boolean wanted = entities.containsKey(address)
                     || leader.read(inboxes ->
                             inboxes.next(address, Set.of(), model.type().concurrency() == 1) != null);
@@ -280,8 +283,11 @@ final class EntityWorker implements PartWorker {
     }
 
     /**
-     * Needs the lock: a message leaves {@code delivering} only after its outcome is in the state. This must not throw,
-     * or a call that is already in the mailbox would be reported as refused, be sent again, and run twice.
+     * Returns the next stored message that may run, or null. The caller must hold the lock, under which a message
+     * leaves {@code delivering} only after its outcome is in the state.
+     *
+     * <p>This method must not throw. Otherwise a call that is already in the mailbox would be reported as refused, be
+     * sent again, and run twice.
      */
     private Inboxes.@Nullable Message nextStored(Activation entity) {
         if (entity.heldUntil != null && Waits.left(host, entity.heldUntil).isPositive()) {

@@ -10,7 +10,7 @@ import io.muster.service.sharding.internal.ShardQuery;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The reads of entity callers. They are named, so that they also work on a node without the shard. */
+/** The queries that callers of entities run on a shard. They are named, so a node without a replica can send them. */
 final class InboxQueries {
     /** Selects the messages in a state after an id, for one entity or for all. */
     record Page(
@@ -27,9 +27,9 @@ final class InboxQueries {
     /** A call that a full shard is asked to admit, at the caller's time of day. */
     record Candidate(Address to, String method, long now) {}
 
-    /** What a call can do for a full shard. */
+    /** Whether a call may free space in a full shard. */
     enum Relief {
-        /** Nothing, because its entity has no state. */
+        /** It cannot, because its entity has no saved state. */
         NONE,
         /** Its entity has a state, but its method has freed no space lately, or other calls are waiting. */
         UNLIKELY,
@@ -44,7 +44,7 @@ final class InboxQueries {
     /** The calls in the inboxes of a shard, and its dead letters. */
     record Counts(long queued, long dead) {}
 
-    /** The calls that a full shard holds at most, before it refuses even those that may free space. */
+    /** The number of queued calls from which a full shard rates every further call as unlikely to free space. */
     private static final int BACKLOG_MAX = 1000;
 
     static final ShardQuery<Candidate, Relief> RELIEF =
@@ -87,7 +87,7 @@ final class InboxQueries {
                     message -> page.to() == null || message.call().to().equals(page.to()),
                     page.limit())));
 
-    /** Returns null while the call has no outcome. */
+    /** The query for how a stored call has ended. Its result is null while the call has no outcome. */
     static final ShardQuery<Inboxes.Receipt, Ending> ENDING = ShardQuery.of(
                     Inboxes.PART, "ending", Inboxes.Receipt.class, Ending.class, InboxQueries::ending)
             .wokenBy(Inboxes.Receipt::id);

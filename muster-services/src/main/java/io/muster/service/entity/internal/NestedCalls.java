@@ -45,7 +45,8 @@ final class NestedCalls {
             return running(entity, id);
         }
         boolean inOrder = entity.type().concurrency() == 1;
-        // An earlier leader may have begun any message that it could reach, and may have committed its SQL.
+        // A message has certainly not begun only if no earlier leader could reach it. Such a leader may have run it,
+        // and may have committed its SQL.
         boolean untouched = message.failure().isEmpty()
                 && (message.token() == worker.leader().token()
                         || (inOrder && !first.id().equals(id)));
@@ -65,7 +66,7 @@ final class NestedCalls {
                 false);
     }
 
-    /** Returns the waits of an entity, or none if it has a thread that is free or at work. */
+    /** Returns the waits of an entity if they block all its threads, and otherwise an empty list. */
     private static List<NestedRequest.Wait> holdersOfAllThreads(Activation entity) {
         int threads = entity.evicting ? 1 : entity.type().concurrency();
         return entity.waits.size() < threads
@@ -93,7 +94,10 @@ final class NestedCalls {
         });
     }
 
-    /** The message counts as being delivered until its removal is applied, so that no delivery begins meanwhile. */
+    /**
+     * Removes a stored call through the log. Until that is applied, the message is marked as being delivered, so that
+     * no delivery begins.
+     */
     private void withdrawStored(Activation entity, String id, CompletableFuture<Boolean> result) {
         entity.delivering.add(id);
         InboxCommand removal = new InboxCommand.Done(id, Replies.Kind.DROPPED, Replies.WITHDRAWN, null, List.of());

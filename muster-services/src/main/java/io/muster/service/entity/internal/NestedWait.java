@@ -45,7 +45,10 @@ final class NestedWait {
         this.own = new NestedRequest.Wait(turn.newId(), turn.address(), call);
     }
 
-    /** Returns whether a failure reports a cycle. It reads the text, because a dead letter keeps nothing else. */
+    /**
+     * Returns whether a failure reports a cycle. It matches the error code in the text, because a dead letter keeps
+     * only the text of its failure.
+     */
     static boolean reportsCycle(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
@@ -98,7 +101,10 @@ final class NestedWait {
         }
     }
 
-    /** Throws if this wait has asked for the withdrawal that its outcome shows. The answer to that may be lost. */
+    /**
+     * Throws if this wait has requested the withdrawal of its call. Called when the outcome shows a withdrawal, because
+     * the answer to the request may have been lost.
+     */
     void failIfWithdrawnHere() throws CycleException {
         if (found != null) {
             throw failure(found);
@@ -129,7 +135,10 @@ final class NestedWait {
                 .orElse(Standing.FREE);
     }
 
-    /** Returns empty if the leader of the call's shard does not answer, or runs a release without these requests. */
+    /**
+     * Sends a request to the leader of the call's shard. Returns empty if it does not answer, or if its Muster version
+     * lacks these requests.
+     */
     private Optional<byte[]> ask(NestedRequest.Call call, NestedRequest request) {
         String node = shards.leader(call.shard()).orElse(null);
         Duration limit = Waits.min(Driver.IDLE, Waits.left(host, deadline));
@@ -149,7 +158,9 @@ final class NestedWait {
         return Optional.empty();
     }
 
-    /** Carries the failure of a wait past the handlers for failures of the node. */
+    /**
+     * Wraps the failure of a wait that ends a cycle, so that catch blocks for {@code MusterException} do not handle it.
+     */
     static final class CycleException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -172,7 +172,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         Turn turn = Turn.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
-        // A persisted method sends its tells with its result, so they are in its transaction.
+        // No warning for a tell that a persisted method commits with its result: it is in the method's transaction.
         if (tell && !(method.rpc().persisted() && options.key() == null && turn != null && turn.message() != null)) {
             service.contexts().noteDirectCall("tell");
         }
@@ -204,7 +204,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                         .store(shard, enqueue, key, "", options.timeout())
                         .id()
                 : service.stored().call(shard, enqueue, key, method, options.timeout(), id -> {
-                    // The reply under the caller's own key must outlive this method.
+                    // Only replies under generated keys are dropped when this method ends. One under the caller's key
+                    // must stay.
                     if (turn != null && options.key() == null) {
                         turn.called(id);
                     }

@@ -66,7 +66,10 @@ record RpcMethod(
                 && Stream.of(method.getExceptionTypes()).anyMatch(type -> type.isInstance(thrown));
     }
 
-    /** Throws {@link Unreadable} if this node would misread the stored calls or results, and else records its types. */
+    /**
+     * Throws {@link Unreadable} if this node would misread the stored calls or results. Otherwise records this node's
+     * types for them.
+     */
     void beforeCall(Builds builds) {
         if (place != null) {
             builds.beforeWrite(place);
@@ -93,7 +96,7 @@ record RpcMethod(
         try {
             return builds.read(() -> arguments.decode(encoded.array()));
         } catch (MalformedValueException notNewer) {
-            // The call decodes the arguments, and fails.
+            // The call will decode the arguments again, and then fail.
             return null;
         }
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores persisted calls, and waits for their replies wherever the shard is. */
 final class StoredClient {
-    /** Beyond its reserve, a full shard admits only calls with smaller arguments. */
+    /** The largest arguments of a call that a full shard admits after its reserve above the size limit is used up. */
     private static final int SMALL_ARGUMENTS = 1024;
 
     private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
@@ -60,7 +60,8 @@ final class StoredClient {
             if (!withdrawn(found)) {
                 return result(found, receipt, method);
             }
-            // The key names a call that never ran. Every repetition derives the same key for its replacement.
+            // The key belongs to a call that was withdrawn before it ran, so the call is stored again under a derived
+            // key. Every repetition derives the same key.
             replaced = "\0" + receipt.id();
         }
     }
@@ -92,8 +93,8 @@ final class StoredClient {
     }
 
     /**
-     * Returns the forms in which a call may have been stored under its key, first the one for a new call. At command
-     * level 1 a call carries the idempotency window of its node.
+     * Returns the forms in which a call may already be stored under its key, beginning with the form for a new call.
+     * They differ because at command level 1 a call carries the idempotency window of its node.
      */
     private List<InboxCommand.Enqueue> forms(ShardId shard, InboxCommand.Enqueue enqueue) {
         InboxCommand.Call call = enqueue.call();
@@ -108,7 +109,7 @@ final class StoredClient {
                 : List.of(withWindow, enqueue);
     }
 
-    /** Begins to store a tell. It has only one form, because no reply is kept. */
+    /** Stores a tell asynchronously. Unlike a call, a tell has only one stored form, because no reply is kept. */
     CompletableFuture<Inboxes.Receipt> submit(ShardId shard, InboxCommand.Enqueue tell, @Nullable String key) {
         admit(shard, tell);
         return shards.submit(
@@ -158,13 +159,19 @@ final class StoredClient {
         };
     }
 
-    /** A key belongs to its entity; otherwise a conflict would depend on which entities share a shard. */
+    /**
+     * Returns an idempotency key that combines the caller's key with the entity. Otherwise equal keys of different
+     * entities would conflict whenever those entities share a shard.
+     */
     private static String scoped(Address address, String key) {
         byte[] text = (address.type() + '\0' + address.id() + '\0' + key).getBytes(StandardCharsets.UTF_8);
         return Base64.getEncoder().encodeToString(Arrays.copyOf(Bytes.sha256(text), 18));
     }
 
-    /** The call is stored, so no failure to hear of it may be reported as definite. */
+    /**
+     * Waits for a stored call, and returns its reply, its dead letter, or a text that says why there is neither. A
+     * failed wait becomes such a text, because the call is stored and its outcome must not be reported as definite.
+     */
     private Object await(ShardId shard, Address to, Inboxes.Receipt receipt, Duration limit) {
         NestedWait.Outcome<Object> ending = pause ->
                 shards.await(shard, InboxQueries.ENDING, receipt, pause).map(StoredClient::outcome);

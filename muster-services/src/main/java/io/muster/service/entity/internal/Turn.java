@@ -88,19 +88,23 @@ final class Turn {
                 return worker.registry().contexts().run(context, code);
             });
         } catch (Exception e) {
-            // The message may quote a sensitive argument.
+            // Records only the class name, because the message may quote a sensitive argument.
             error = e.getClass().getName();
             throw e;
         } finally {
             deactivate.run();
             span.end(error);
             CURRENT.remove();
-            // User code may leave the flag set; the leader knows whether the interrupt was Muster's.
+            // Clears an interrupt that user code may have left. The leader's state shows whether Muster requested a
+            // stop.
             Thread.interrupted();
         }
     }
 
-    /** Nodes whose resolvers disagree would otherwise run one entity twice, each time with its own state. */
+    /**
+     * Throws if this node's resolver assigns the entity to another shard group than the one it was called in. Nodes
+     * whose resolvers disagree would otherwise run one entity twice, each time with its own state.
+     */
     private void checkShardGroup() {
         if (call == null || entity.type().shardGroupResolver().equals(ShardGroupResolver.NONE)) {
             return;
@@ -133,7 +137,7 @@ final class Turn {
                 || (stored != null && worker.leader().read(inboxes -> inboxes.message(stored.id()) == null));
     }
 
-    /** Only a call from a traced caller gets a span. */
+    /** Starts a span for the call if its caller was traced, and otherwise returns {@code Span.NONE}. */
     private Tracer.Span span(Map<String, String> context) {
         String parent = context.get(CallContexts.TRACE_PARENT);
         if (parent == null || call == null) {
@@ -271,7 +275,10 @@ final class Turn {
         return connection;
     }
 
-    /** Returns a key that a call has again in each delivery of the message, or null outside a persisted method. */
+    /**
+     * Returns the idempotency key for this turn's next call to another entity, or null outside a persisted method. The
+     * same call gets the same key in each delivery of the message.
+     */
     @Nullable
     String nextKey(Address to, String method) {
         return message == null ? null : message.id() + "/" + method + "/" + calls.merge(to + method, 1, Integer::sum);
@@ -284,7 +291,10 @@ final class Turn {
         }
     }
 
-    /** Returns the noted calls, or null if there is none or the shard cannot drop their replies yet. */
+    /**
+     * Returns the ids passed to {@code called}, or null if there are none or the command level cannot drop their
+     * replies.
+     */
     @Nullable
     List<String> nested() {
         return nested.isEmpty() || worker.leader().level() < Levels.JOBS_AND_RETRIES ? null : List.copyOf(nested);
@@ -305,7 +315,7 @@ final class Turn {
 
     InboxCommand.Done done(Bytes reply) {
         if (unreadable != null) {
-            // The code has caught it, and may have saved a state that is not based on the stored one.
+            // The entity's code has caught this exception, and may have saved a state that ignores the stored one.
             throw unreadable;
         }
         Inboxes.Message stored = Objects.requireNonNull(message);

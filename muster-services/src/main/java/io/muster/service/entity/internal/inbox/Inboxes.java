@@ -215,7 +215,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return context.entry().time().toEpochMilli();
     }
 
-    /** Positions follow log time, so that no id is drawn again after a restore: a database may still know it. */
+    /**
+     * Returns the next position. Positions follow log time, so that a restore does not reuse a message id that a
+     * database may still hold.
+     */
     private long nextPosition(PartContext<?> context) {
         lastPosition.set(Math.max(lastPosition.value() + 1, now(context) * POSITIONS_PER_MILLI));
         return lastPosition.value();
@@ -227,7 +230,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         String id = enqueue.id().isEmpty() ? MessageIds.of(context.shard(), position) : enqueue.id();
         Message earlier = context.level() >= Levels.JOBS_AND_RETRIES ? messages.find(id) : null;
         if (earlier != null) {
-            // A recovery has rewound the sender, which has run its method again.
+            // The id exists because a recovery has rewound the sender's shard, and the sender has run its method again.
             if (earlier.call().with(0, null).equals(enqueue.call().with(0, null))) {
                 return NONE;
             }
@@ -333,7 +336,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         replies.tick(context.entry().time(), context.entry().recovery() * 1000 + context.keyWindow());
     }
 
-    /** Returns the first message of an inbox that is not running, or null. In order, a back-off holds up the rest. */
+    /**
+     * Returns the first queued message of an inbox that is not running, or null. If {@code inOrder} is true, only the
+     * head of the inbox qualifies, so its back-off blocks the other messages.
+     */
     public @Nullable Message next(Address address, Set<String> running, boolean inOrder) {
         TreeMap<Long, Message> inbox = inboxes.get(address);
         if (inbox == null) {
@@ -356,7 +362,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return inbox == null ? null : inbox.firstEntry().getValue();
     }
 
-    /** Returns whether an inbox holds a call that an entity has made in order to wait for it. */
+    /** Returns whether an inbox holds a call for whose reply another entity waits. */
     public boolean holdsNestedCall(Address address) {
         TreeMap<Long, Message> inbox = inboxes.get(address);
         return inbox != null

@@ -24,7 +24,7 @@ final class KeyedReplies {
     private static final int PAGE_BYTES = 1024;
     private static final Replies.Kind[] KINDS = Replies.Kind.values();
 
-    // Each page has the ids from its key to the key of the next.
+    // The pages by id. Each page holds the ids from its own key up to the key of the next page.
     private final TreeMap<String, Page> pages = new TreeMap<>();
     private final TreeSet<Expiry> firstOfEach = new TreeSet<>();
     private int size;

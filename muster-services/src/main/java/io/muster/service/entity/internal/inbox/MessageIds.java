@@ -19,7 +19,10 @@ public final class MessageIds {
         return prefix(shard) + ":" + position;
     }
 
-    /** Returns the id of the n-th tell of a message, which its sender must know before the target does. */
+    /**
+     * Returns the id of the n-th tell of a message. The sender computes it, because it needs the id before the target
+     * shard has stored the tell.
+     */
     public static String ofTell(ShardId target, ShardId source, long position, int number) {
         return prefix(target) + ":" + prefix(source) + "-" + position + "-" + number;
     }

@@ -12,15 +12,19 @@ public final class Replies {
     public static final long BRIEFLY = 60_000;
 
     /**
-     * Stands for the {@code muster.idempotency.window} of the shard. A repetition must have the same bytes, so a call
-     * cannot carry the window of its node. At command level 1 this value means what it says, which is the default.
+     * The value of {@code keepReply} that stands for the shard's {@code muster.idempotency.window}. A call cannot carry
+     * the window of its own node, because a repetition from any node must have the same bytes. At command level 1 the
+     * value is taken literally, as milliseconds, and matches the default window.
      */
     public static final long FOR_KEY_WINDOW = BRIEFLY + 86_400_000;
 
     /** The body of a {@link Kind#DROPPED} reply whose call was withdrawn from a cycle before it began. */
     public static final Bytes WITHDRAWN = Bytes.of(new byte[] {1});
 
-    /** Callers read their replies within moments, so a busy shard need not hold a whole minute of them. */
+    /**
+     * The most replies to calls without a key that a shard keeps. Callers read their replies within moments, so a busy
+     * shard need not keep them for the whole minute.
+     */
     private static final int BRIEF_MAX = 8192;
 
     private static final long SWEEP_GRID = 10_000;
@@ -67,7 +71,10 @@ public final class Replies {
         }
     }
 
-    /** Keeps the replies to keys until a time, because a recovery extends the windows of their keys. */
+    /**
+     * Removes expired replies if a sweep is due. Replies to calls with a key stay at least until {@code keyedUntil},
+     * because a recovery extends the windows of their keys.
+     */
     void tick(Instant now, long keyedUntil) {
         if (sweep.takeDue(now, 1).isEmpty()) {
             return;

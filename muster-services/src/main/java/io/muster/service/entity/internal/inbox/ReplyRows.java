@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplyRows extends Rows {
     private static final int ROW_BYTES = 250;
 
-    /** What a reply to a key weighs from command level 5, where every member packs it. */
+    /** The estimated bytes of a reply to a call with a key, from command level 5, at which every member packs them. */
     private static final int PACKED_ROW_BYTES = 56;
 
     private final TypeCodec<String> ids = ServiceCodecs.of(String.class);
@@ -38,7 +38,10 @@ final class ReplyRows extends Rows {
     private long digest;
     private long weight;
 
-    /** A reply with all that its removal needs, because an old reply is no longer in the processor's cache. */
+    /**
+     * A reply with its digest and weight, so that its removal need not read the old reply, which has left the CPU
+     * cache.
+     */
     record Row(String id, Reply reply, long until, long digest, int weight) implements Comparable<Row> {
         @Override
         public int compareTo(Row other) {
@@ -52,7 +55,7 @@ final class ReplyRows extends Rows {
         return row == null ? keyed.find(id) : row.reply;
     }
 
-    /** Returns the brief or the other reply that expires first, or null. */
+    /** Returns the brief reply (if {@code isBrief}) or the keyed reply that expires first, or null. */
     @Nullable
     Row first(boolean isBrief) {
         if (isBrief) {
@@ -84,7 +87,7 @@ final class ReplyRows extends Rows {
             return;
         }
         brief.put(row.id, row);
-        // Log time never goes back, so only replies of the same millisecond are overtaken.
+        // Inserts in order. Log time never goes back, so only replies of the same millisecond can sort after this one.
         while (!briefOrder.isEmpty() && briefOrder.getLast().compareTo(row) > 0) {
             overtaken.push(briefOrder.removeLast());
         }
@@ -163,7 +166,7 @@ final class ReplyRows extends Rows {
         weight = 0;
     }
 
-    /** Earlier releases have written the rows in another order. */
+    /** Loads the rows and sorts the brief ones, because earlier Muster versions have written them in another order. */
     @Override
     protected void load(Unpacker in) {
         List<Row> rows = new ArrayList<>();

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * no space, so that callers can tell which calls may still be admitted.
  */
 public final class SavedStates {
-    /** A method that has left the size as it was may free space at its next call, so it gets one after this time. */
+    /**
+     * How long a method counts as freeing no space after a call has left the size of the state unchanged. The time is
+     * limited because its next call may free space.
+     */
     private static final long UNCHANGED_MILLIS = 10_000;
 
     private final Table<Address, Bytes> states;
@@ -40,7 +43,7 @@ public final class SavedStates {
         return Objects.requireNonNullElse(states.find(address), Bytes.EMPTY);
     }
 
-    /** Applies what a call has done to the state: null for nothing, and no bytes for a removal. */
+    /** Stores the state that a call has left. Null keeps the old state, and an empty value removes it. */
     void update(InboxCommand.Call call, @Nullable Bytes state, PartContext<?> context) {
         int before = of(call.to()).size();
         if (state != null && state.size() == 0) {
@@ -101,7 +104,7 @@ public final class SavedStates {
                 .toList();
     }
 
-    /** Returns the first states of a type whose ids follow one. */
+    /** Returns the sizes of up to {@code limit} states that have the type of {@code after} and a greater id. */
     public List<Size> following(Address after, int limit) {
         TreeMap<Address, Size> first = new TreeMap<>();
         states.rows().forEach((address, state) -> {
