@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the reachable members have stored about an absent one. A member that has served with an older release has met a
- * majority, so any majority knows of a rollback that matters.
+ * What the reachable members have stored about an absent one. If that member has served with an older Muster version, a
+ * majority has met it then. The records of any majority therefore reveal such a rollback.
  *
  * @param known the records of the members that have met the absent one
  * @param services the hash of the commands of this node's services, or 0 if it is unknown
@@ -36,7 +36,8 @@ record PeerRecords(List<PeerRecord> known, int services, boolean ofMajority) {
                 .collect(Collectors.toMap(id -> id, id -> ask(node, id, absent)));
         MemberLevels.await(node, answers.values(), Driver.IDLE);
         List<PeerRecord> known = new ArrayList<>();
-        // A client compares with a member instead, which its caller has asked for the level.
+        // A client uses a member's hash of commands instead of its own. The caller has asked the members for their
+        // level.
         boolean outsider = members.stream().noneMatch(member -> member.id().equals(node.id()));
         int services = 0;
         int surplus = 0;
@@ -59,7 +60,7 @@ record PeerRecords(List<PeerRecord> known, int services, boolean ofMajority) {
         return new PeerRecords(known, services, surplus > 0);
     }
 
-    /** Returns whether the member knew all commands of this node's services when it last ran. */
+    /** Returns whether the absent member supported all commands of this node's services when it last ran. */
     boolean showFullSupport() {
         return ofMajority
                 && services != 0

@@ -4,7 +4,9 @@ import io.muster.ApplyContext;
 
 /** The latest restore or forced new cluster of a service group. It is recorded from command level 2. */
 public final class Recoveries {
-    /** The first release counted its recoveries from 1, and later releases use the time. */
+    /**
+     * The lowest recovery number that is a time. Lower numbers come from Muster's first release, which counted from 1.
+     */
     private static final long FIRST_NUMBER = 1_000_000;
 
     private static final long PER_MILLISECOND = 1024;
@@ -20,7 +22,9 @@ public final class Recoveries {
         this.millis = tables.counter("recovered-at");
     }
 
-    /** Returns the number of the recovery before a term, or 0 if there was none or the first release did it. */
+    /**
+     * Returns the number of the recovery before a term, or 0 if there was none or Muster's first release performed it.
+     */
     public static long numberOf(long term) {
         long recovery = ApplyContext.recoveryOf(term);
         return recovery < FIRST_NUMBER ? 0 : recovery;

@@ -7,8 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a {@link Table}. A {@link LargeMap} spreads even a few changing keys over thousands of maps, so that each
- * access misses the processor's cache. Few rows are therefore kept in one map, which a snapshot copies.
+ * The rows of a {@link Table}. A small table uses one plain map, which a snapshot copies, and a large one uses a {@link
+ * LargeMap}. A {@code LargeMap} would spread even a few keys over thousands of maps, so that each access would miss the
+ * processor's cache.
  *
  * @param <K> the key type
  * @param <V> the row type
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class RowMap<K, V> {
     static final int SMALL_MAX = 1024;
 
-    /** Far below {@link #SMALL_MAX}, so that many changes lie between two moves of the rows. */
+    /**
+     * The size below which the rows move back to a plain map. It is far below {@link #SMALL_MAX}, so moves are rare.
+     */
     static final int LARGE_MIN = 128;
 
     private Map<K, V> rows = new LinkedHashMap<>();

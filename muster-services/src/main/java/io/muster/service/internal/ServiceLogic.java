@@ -16,7 +16,7 @@ public interface ServiceLogic<C, R> {
     /** Applies a command. A refusal is a reply: an exception halts the replica. */
     R apply(C command, ApplyContext context);
 
-    /** Returns a command without what may differ between its repetitions, or null if it has nothing of that kind. */
+    /** Returns a command without the parts that may differ between its repetitions, or null if it has no such parts. */
     default @Nullable C withoutContext(C command) {
         return null;
     }

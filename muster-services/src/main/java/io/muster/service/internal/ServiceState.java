@@ -35,7 +35,8 @@ public final class ServiceState<C, R> implements CommandHandler {
     private volatile long publishedLevel;
     private Class<?> lastCommand = Void.class;
 
-    // The command about to be submitted, which needs no check. If threads race, one of them checks anyway.
+    // The command that was last encoded for submission, which {@code fault} need not decode again. The field is not
+    // synchronized, because a race only causes an unnecessary check.
     private byte @Nullable [] justEncoded;
 
     /** Creates the handler. Groups of one kind, such as all shards, share their command numbers. */
@@ -127,7 +128,7 @@ public final class ServiceState<C, R> implements CommandHandler {
             C plain = logic.withoutContext(decode(command));
             return plain == null ? command : encode(plain);
         } catch (MalformedValueException | CommandRejectedException e) {
-            // Apply decides what becomes of these bytes.
+            // A malformed command is its own identity; apply() deals with it.
             return command;
         }
     }
@@ -164,7 +165,10 @@ public final class ServiceState<C, R> implements CommandHandler {
         return command.length == 0 ? 0 : numberOf(command[0] & 0x7f);
     }
 
-    /** A member that lacks the first level lacks the whole group, so it need not be waited for. */
+    /**
+     * Returns whether the group has reached the level of a command number. Level 1 always counts as reached: a member
+     * that lacks it lacks the whole group, and need not be waited for.
+     */
     @Override
     public boolean hasApplied(int number) {
         return (number & 0x7f) <= Math.max(1, publishedLevel);

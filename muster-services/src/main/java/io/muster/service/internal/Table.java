@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the row type
  */
 public final class Table<K, V> extends Rows {
-    /** The number of later changes after which a row is hashed. A power of two. */
+    /** How many later puts occur before a row is hashed into the digest. Must be a power of two. */
     private static final int UNHASHED_MAX = 64;
 
     private final TypeCodec<K> keys;
@@ -32,19 +32,19 @@ public final class Table<K, V> extends Rows {
     private final RowMap<K, Stored<V>> rows = new RowMap<>();
     private final List<Index<K, V>> indexes = new ArrayList<>();
 
-    // The latest rows and their keys. Most rows are replaced or removed soon, and so are never hashed.
+    // The latest rows, which are not hashed yet, and their keys. Most are replaced or removed before they are hashed.
     private final List<@Nullable Stored<V>> unhashed = new ArrayList<>(Collections.nCopies(UNHASHED_MAX, null));
     private final List<@Nullable K> unhashedKeys = new ArrayList<@Nullable K>(Collections.nCopies(UNHASHED_MAX, null));
     private int nextUnhashed;
 
-    /** The sum of the shares of the other rows. */
+    /** The sum of the digests of all rows that have been hashed. */
     private long digest;
 
     /** A row with its share of the digest, so that replacing or removing it hashes nothing. */
     private static final class Stored<V> {
         final V row;
 
-        /** Until the row is hashed, its position among the unhashed rows. */
+        /** The row's digest once it is hashed. Until then, its position in {@code unhashed}. */
         long digest;
 
         Stored(V row, int position) {
@@ -143,7 +143,9 @@ public final class Table<K, V> extends Rows {
         return before;
     }
 
-    /** Several readers may call this at once, but not during a change. */
+    /**
+     * Hashes the remaining rows and returns the digest. Several readers may call this at once, but not during a change.
+     */
     @Override
     protected synchronized long digest() {
         for (int position = 0; position < UNHASHED_MAX; position++) {

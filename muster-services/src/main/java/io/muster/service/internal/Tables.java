@@ -102,7 +102,10 @@ public final class Tables {
         return earlier;
     }
 
-    /** Empty parts add nothing, so a release that declares a new part has the same digest until it is used. */
+    /**
+     * Returns the digest of all tables and counters. Empty ones add nothing, so a Muster version that declares a new
+     * one has the same digest until that one is used.
+     */
     long digest() {
         long digest = 0;
         for (var table : tables.entrySet()) {
@@ -124,7 +127,10 @@ public final class Tables {
         return mixed ^ (mixed >>> 29);
     }
 
-    /** Empty parts are left out, so an older release can load the snapshot until a new part is used. */
+    /**
+     * Captures the state for a snapshot. Empty tables and counters are left out, so an older Muster version can load
+     * the snapshot until a new one is used.
+     */
     StateWriter freeze() {
         Map<String, Consumer<Packer>> numbers = new TreeMap<>();
         counters.forEach((name, counter) -> {

@@ -27,9 +27,9 @@ public final class TimerDriver {
     private long timersAtLastTick = -1;
     private @Nullable Instant dueAtLastTick;
 
-    /** Learns whether due timers fire. */
+    /** Receives reports on whether due timers fire, so that a stall can be detected. */
     public interface Progress {
-        /** Records that timers are due, unless they already are. */
+        /** Records that timers are due, unless that is already recorded. */
         void begin(String cause, String example);
 
         /** Records that they have fired, or are no longer due on this node. */
@@ -73,7 +73,7 @@ public final class TimerDriver {
         }
     }
 
-    /** Starts the driver of a group, given the command whose apply takes the due timers. */
+    /** Starts the driver of a group. {@code tick} is the command that fires the due timers when it is applied. */
     public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick, Progress progress) {
         TimerDriver started = new TimerDriver(group, () -> group.call(tick), progress);
         if (!group.onClient()) {

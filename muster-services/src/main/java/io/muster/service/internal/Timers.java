@@ -54,7 +54,10 @@ public final class Timers<K> {
         earlier |= before == null || (isFirstCoarse() && before.equals(queue.firstKey()));
     }
 
-    /** Lets one key's timer wait for the next full second. This only delays the tick, so apply is unchanged. */
+    /**
+     * Delays the tick for one key's timer until the next full second. The stored time and its application are
+     * unchanged.
+     */
     public void coarsen(K key) {
         coarse = key;
     }

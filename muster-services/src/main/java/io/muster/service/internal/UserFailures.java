@@ -29,7 +29,8 @@ public final class UserFailures {
     public static void log(Level level, String message, Throwable thrown) {
         Throwable failure = unlessCrash(thrown);
         try {
-            // A log handler that fails at this would drop the whole line.
+            // Tests whether the stack trace can be printed, because a log handler that fails to print it drops the
+            // whole line.
             failure.printStackTrace(new PrintWriter(Writer.nullWriter()));
             Driver.LOG.log(level, message, failure);
         } catch (Throwable faulty) {

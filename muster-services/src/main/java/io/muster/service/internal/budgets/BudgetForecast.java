@@ -26,7 +26,7 @@ public final class BudgetForecast {
     private final List<Supplier<List<Budget>>> sources = new CopyOnWriteArrayList<>();
     private volatile List<Exhaustion> expected = List.of();
     private volatile @Nullable Driver driver;
-    // Only the driver uses these three.
+    // The next three fields are used only by the driver's thread.
     private Map<List<String>, Trend> trends = Map.of();
     private long nextSample;
     private long nextLog;
@@ -55,7 +55,7 @@ public final class BudgetForecast {
                 .orElse(-1L));
         nextSample = Waits.deadline(node.host(), SAMPLE_EVERY);
         nextLog = nextSample;
-        // The metrics include the application's gauges.
+        // Uses a driver for user code, because reading the metrics also calls the application's gauges.
         Driver made = Driver.forUserCode(node.host(), "muster-budgets");
         driver = made;
         made.start(() -> step(node));

@@ -6,11 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Extrapolates the size of one {@link Budget.Part}. A rise in the rate lasts for one lifetime, because the first of
- * the additional items then expire. This class is not thread-safe.
+ * Extrapolates the size of one {@link Budget.Part}. The size is assumed to rise for at most one lifetime of its items,
+ * because the first of the added items then expire. This class is not thread-safe.
  */
 final class Trend {
-    /** The samples in each of three spans. The median of their rates ignores a single burst. */
+    /**
+     * The number of sampling intervals in each of three spans. The rate is the median of the spans' rates, which
+     * ignores a single burst.
+     */
     private static final int SPAN = 5;
 
     private final List<Sample> samples = new ArrayList<>();
@@ -36,7 +39,8 @@ final class Trend {
         perNano = rates[1];
         double lifetime = part.lifetime().toMillis() * 1e6;
         Sample oldest = samples.getFirst();
-        // A rise that outlasts its lifetime is a new one. The samples show both its start and its end late.
+        // A rise that outlasts the items' lifetime counts as a new rise. Its age is reduced because the samples show
+        // both its start and its end late.
         double age = oldest.nanos - riseBegan - 2.0 * (nanos - oldest.nanos);
         if (perNano > 0 && (!rising || age > lifetime)) {
             base = first ? 0 : oldest.used;
@@ -52,7 +56,7 @@ final class Trend {
         return (double) (end.used - start.used) / Math.max(1, end.nanos - start.nanos);
     }
 
-    /** Returns the expected size after a time. A size that falls is taken to stay. */
+    /** Returns the expected size after a time. If the size is not rising, returns the current size. */
     double after(Duration time) {
         double used = (double) samples.getLast().used;
         return rising ? Math.max(used, Math.min(plateau, used + perNano * time.toNanos())) : used;

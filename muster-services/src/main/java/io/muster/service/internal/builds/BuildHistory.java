@@ -14,21 +14,27 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The definitions that the cluster's builds have had, each with the time at which its first node started. The order of
- * those times tells a member that a newer build has added from one that this build has removed. A build that returns in
- * a rollback keeps its first time.
+ * The {@code Definition}s of all builds that have run in the cluster, each with the start time of the first node that
+ * had it. The order of these times distinguishes a field or method that a newer build has added from one that this
+ * build has removed. A build that returns in a rollback keeps its first time.
  *
  * <p>Histories merge in any order, because the earliest time wins. This class is thread-safe.
  */
 final class BuildHistory {
 
-    /** Half of what a request between nodes can carry. */
+    /** The maximum encoded size of a history: half of what a request between nodes can carry. */
     private static final int WEIGHT_MAX = 512 << 10;
 
-    /** The share of stored types, which leaves room for the classes of several builds. */
+    /**
+     * The part of {@code WEIGHT_MAX} for records of stored types. The rest leaves room for the classes of several
+     * builds.
+     */
     private static final int TYPES_WEIGHT_MAX = 256 << 10;
 
-    /** Limits what names that a program generates, such as one collection for each user, take of that share. */
+    /**
+     * The most places that are recorded with the same types. It keeps generated names, such as one collection for each
+     * user, from filling the history.
+     */
     private static final int PLACES_PER_TYPE_MAX = 100;
 
     private final Map<Definition, Long> firstSeen = new LinkedHashMap<>();
@@ -36,12 +42,15 @@ final class BuildHistory {
     private final Set<Definition> own = new LinkedHashSet<>();
     private final Map<String, Optional<Definition>> verdicts = new HashMap<>();
 
-    /** The time of a jar comes first, because a node may use one of its classes much later than the others. */
+    /**
+     * Orders definitions from old to new. It compares the time of their jars first, because a node may first use one
+     * class of a jar much later than the others.
+     */
     private final Comparator<Definition> byAge = Comparator.<Definition>comparingLong(
                     each -> codeFirstSeen.getOrDefault(each.code(), Long.MAX_VALUE))
             .thenComparingLong(each -> firstSeen.getOrDefault(each, Long.MAX_VALUE));
 
-    /** The records of stored types, by the name of the definition and by the description. */
+    /** The records of stored types for each place, and in the next field the number of places with the same types. */
     private Map<String, List<Definition>> typesByPlace = Map.of();
 
     private Map<List<String>, Long> placesByTypes = Map.of();
@@ -79,7 +88,7 @@ final class BuildHistory {
         forgetOldest();
         indexTypes();
         verdicts.clear();
-        // What was forgotten at once is no change, or two nodes would send it back and forth.
+        // Entries that were forgotten at once do not raise the revision, or two nodes would exchange them forever.
         revision = revision + (news.stream().anyMatch(entry -> firstSeen.containsKey(entry.definition())) ? 1 : 0);
     }
 
@@ -91,7 +100,7 @@ final class BuildHistory {
         typesWeight = all.stream().mapToLong(Definition::weight).sum();
     }
 
-    /** Returns the records of all types that were written to the place of one such record. */
+    /** Returns the records of all types that builds have written to the place that the record {@code place} names. */
     synchronized List<Definition> writtenTypes(Definition place) {
         return typesByPlace.getOrDefault(place.name(), List.of());
     }
@@ -141,7 +150,7 @@ final class BuildHistory {
         return firstSeen.values().stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
-    /** Returns whether this node has what some work needs. */
+    /** Returns whether one of this node's definitions satisfies {@code need}, the requirement of some work. */
     synchronized boolean has(Definition need) {
         return own.stream().anyMatch(each -> each.covers(need));
     }
@@ -181,17 +190,24 @@ final class BuildHistory {
         return own.stream().max(byAge).flatMap(youngest -> newerThan(youngest, wanted));
     }
 
-    /** Returns the newest match as a need. */
+    /**
+     * Returns the newest definition that is newer than {@code known} and matches {@code wanted}, as a requirement for
+     * nodes.
+     */
     private Optional<Definition> newerThan(Definition known, Predicate<Definition> wanted) {
         return firstSeen.keySet().stream()
                 .filter(other -> byAge.compare(other, known) > 0 && !own.contains(other) && wanted.test(other))
-                // Every node of this build would offer to run the work, and then pass it on.
+                // Skips a definition that this build satisfies too. Otherwise each node of this build would offer to
+                // run the work, and then pass it on.
                 .filter(other -> !(hasJarOf(other) && has(other.in(0))))
                 .max(byAge)
                 .map(this::asNeed);
     }
 
-    /** Leaves out whichever of the jar and the definition this node has too, because that identifies no better node. */
+    /**
+     * Turns a newer definition into a requirement for nodes. It omits the jar or the definition if this node has it
+     * too, because that part would not identify a node that can do better.
+     */
     private Definition asNeed(Definition newer) {
         if (hasJarOf(newer)) {
             return newer.in(0);

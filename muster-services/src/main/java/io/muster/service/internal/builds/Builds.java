@@ -42,7 +42,10 @@ public final class Builds {
     private static final Duration RETRY_AFTER = Duration.ofMillis(25);
     private static final int DOUBTS_MAX = 1000;
 
-    /** No node has this, so work that needs it is tried again where it is. */
+    /**
+     * The requirement that is reported when too few members have answered. No node satisfies it, so the work is not
+     * moved, but retried on this node.
+     */
     private static final Definition MORE_ANSWERS = new Definition(0, "answers of the members", 0, List.of());
 
     private final BuildHistory history = new BuildHistory();
@@ -52,13 +55,18 @@ public final class Builds {
 
     private final Map<String, CompletableFuture<?>> sending = new ConcurrentHashMap<>();
 
-    /** For each loss that the members were asked about, when they are asked again. */
+    /**
+     * For each unreadable part of a value that the members were asked about, the monotonic time at which to ask again.
+     */
     private final Map<String, Long> doubts = new ConcurrentHashMap<>();
 
-    /** The needs that the types of this node's places meet. */
+    /** The requirements for stored types that this node satisfies, taken from the places that it has checked. */
     private final Set<Definition> ownTypes = ConcurrentHashMap.newKeySet();
 
-    /** Whether this node has had the history of the members since its start, and else when it asks them again. */
+    /**
+     * Whether this node has received the members' history since its start. If not, it asks again at {@code
+     * nextCatchUp}.
+     */
     private volatile boolean caughtUp;
 
     private volatile long nextCatchUp;
@@ -66,7 +74,10 @@ public final class Builds {
     private volatile @Nullable Started started;
     private volatile long nextPull;
     private int pulls;
-    /** The revision that includes all own definitions, and the latest one that a client has told a member. */
+    /**
+     * The revision of the history that includes all of this node's definitions. {@code announced} is the latest
+     * revision that a member has received from this node, which matters on a client.
+     */
     private final AtomicLong defined = new AtomicLong();
 
     private final AtomicLong announced = new AtomicLong();
@@ -157,7 +168,8 @@ public final class Builds {
         announce();
         beforeRead(place);
         long revision = history.revision();
-        // A record cannot be withdrawn, so a node that may lack an earlier one leaves it to a later write.
+        // Records the types only after catching up. A record cannot be withdrawn, so a node that may not know an
+        // earlier record leaves this to a later write.
         if (caughtUp && place.recordedAt != revision) {
             if (history.addTypes(place.definition(), now.since())) {
                 now.driver().wake();
@@ -180,7 +192,7 @@ public final class Builds {
             CompletableFuture<?>[] answers =
                     others(node).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new);
             Waits.doneUninterruptibly(node.host(), CompletableFuture.allOf(answers), ASK);
-            // Local reads go on without a quorum, and must not wait each time.
+            // Delays the next attempt, because local reads continue without a quorum and must not wait each time.
             nextCatchUp = Waits.deadline(node.host(), answers.length == 0 ? Duration.ZERO : ASK_AGAIN);
         }
         if (hasHeardMembers(node)) {
@@ -237,7 +249,7 @@ public final class Builds {
                 others(now.node()).stream().map(member -> exchange(now, member)).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Returns whether this node has what some work needs. */
+    /** Returns whether this node's build satisfies {@code need}, the requirement of some work. */
     public boolean has(Definition need) {
         return history.has(need) || ownTypes.contains(need);
     }
@@ -247,7 +259,10 @@ public final class Builds {
         return history.newer().isPresent();
     }
 
-    /** Returns the need for a newer build, if one has run in the cluster; preferably for one with a definition. */
+    /**
+     * Returns a requirement that selects a newer build, if one has run in the cluster. It prefers a build that defines
+     * the name of {@code named}.
+     */
     public Optional<Definition> newer(Definition named) {
         return history.newerNamed(named.name()).or(history::newer);
     }
@@ -258,7 +273,8 @@ public final class Builds {
     }
 
     /**
-     * Runs a decoder. The first value that lacks a certain member waits up to a second for the other nodes.
+     * Runs a decoder. The first time that a value has a particular unknown field, it waits up to a second for the other
+     * nodes' histories.
      *
      * @throws Unreadable if the value has a part that only a newer build can read
      * @throws MalformedValueException if the value does not fit its class, and no newer build is known
@@ -281,7 +297,8 @@ public final class Builds {
             throw e;
         }
         lost.forEach(member -> refuseIfNewer(now, member, () -> history.newerWith(member)));
-        // The members were removed. Decoding without a record logs the warning about them.
+        // No newer build has the lost fields, so they were removed. Decoding again outside Losses logs a warning about
+        // them.
         return decoder.get();
     }
 
@@ -303,7 +320,10 @@ public final class Builds {
         }
     }
 
-    /** The writer's history may still be on its way. Returns false if too few members have ever answered. */
+    /**
+     * Asks the members for their histories, because that of the value's writer may not have arrived yet. Returns false
+     * if too few members have ever answered.
+     */
     private boolean askMembers(Started now, String part) {
         MusterNode node = now.node();
         Long again = doubts.get(part);
@@ -324,7 +344,7 @@ public final class Builds {
             doubts.clear();
         }
         if (informed) {
-            // Members hear of a new build unasked.
+            // A member that has heard from all others asks again only rarely, because new builds are pushed to members.
             doubts.put(
                     part,
                     Waits.deadline(

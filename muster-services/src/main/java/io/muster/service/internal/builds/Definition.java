@@ -5,9 +5,9 @@ import java.util.List;
 
 /**
  * What one build knows under a name: a class with its stored members, a workflow with its version, or an entity type
- * with its methods. It also describes what waiting work needs from a node.
+ * with its methods. A definition also serves as a <em>need</em>: what a node must have to run some waiting work.
  *
- * @param code the hash of the jar that declares it; as a need, 0 means that any code with the definition will do
+ * @param code the hash of the jar that declares it; in a need, 0 means that any jar with the definition will do
  * @param name the simple name of a class, or the kind and name of a workflow or entity type
  * @param version the version of a workflow, or 0
  * @param members the stored members or the methods, in order

@@ -32,7 +32,7 @@ final class HistoryFile {
 
     HistoryFile(MusterConfig config) {
         Path directory = config.storage().dataDirectory();
-        // A node whose storage is not on the file system has no identity there, and keeps its history in memory.
+        // Without a node.id file, the node's storage is not on the file system, and the history stays in memory.
         file = directory != null && Files.exists(directory.resolve("node.id")) ? directory.resolve(NAME) : null;
     }
 

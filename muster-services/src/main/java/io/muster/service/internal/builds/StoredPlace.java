@@ -19,7 +19,10 @@ public final class StoredPlace {
     private final StoredTypes types;
     private final String encoded;
 
-    /** The latest revisions of the history at which the types were found to fit, and to need no recording. */
+    /**
+     * The revision of the build history at which these types were last found to be compatible. {@code recordedAt} is
+     * the revision at which they last needed no further recording.
+     */
     volatile long checkedAt = -1;
 
     volatile long recordedAt = -1;
@@ -60,7 +63,7 @@ public final class StoredPlace {
         return Definition.storedTypes(name, encoded);
     }
 
-    /** Returns the first part that these types would misread in the values of a recorded writer. */
+    /** Returns the first part that this node would misread in values of the recorded types {@code written}, if any. */
     Optional<String> misread(Definition written) {
         String theirs = written.members().getFirst();
         if (theirs.equals(encoded)) {

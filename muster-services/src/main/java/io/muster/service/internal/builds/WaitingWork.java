@@ -21,9 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that is this node's turn and that its build cannot run. This class counts, logs and lists that work, and
- * finds the members that can run it. A worker repeats its report for as long as the work waits. This class is
- * thread-safe.
+ * Counts, logs and lists the work that is assigned to this node but that its build cannot run, and finds the members
+ * that can run it. A worker repeats its report for as long as the work waits. This class is thread-safe.
  */
 public final class WaitingWork {
 
@@ -32,7 +31,10 @@ public final class WaitingWork {
     private static final Duration ASK = Duration.ofMillis(500);
     private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(4);
 
-    /** A program without CDI registers its code after the start of its node. */
+    /**
+     * How long work waits before it may move to another member. The delay is for programs without CDI, which register
+     * their code after their node has started.
+     */
     private static final Duration MOVED_AFTER = Duration.ofSeconds(5);
 
     private static final Duration REPORTED_AFTER = Duration.ofSeconds(15);
@@ -51,10 +53,10 @@ public final class WaitingWork {
 
     private record Work(String name, String place, Definition need, String lacking, long since, long expires) {}
 
-    /** The members that have a need, and whether all others have said that they lack it. */
+    /** The members that satisfy a requirement, and whether all members have answered. */
     private record Survey(List<String> able, boolean complete) {}
 
-    /** The question to a member, which answers with one byte for each need. */
+    /** Asks a member which of these requirements it satisfies. It answers with one byte for each. */
     record Needs(List<Definition> all) {}
 
     /** Returns the builds of the cluster, as this node knows them. */
@@ -129,7 +131,10 @@ public final class WaitingWork {
                 .toList();
     }
 
-    /** Returns, for each place with waiting work, the members that can run some of it, with what they have. */
+    /**
+     * Returns, for each shard or consumer with waiting work, the members that can run some of that work. Each member is
+     * mapped to a requirement that it satisfies.
+     */
     public Map<String, Map<String, Definition>> ableMembers() {
         Map<String, Map<String, Definition>> byPlace = new HashMap<>();
         for (Work work : olderThan(MOVED_AFTER)) {

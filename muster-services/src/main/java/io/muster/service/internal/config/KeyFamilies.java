@@ -12,11 +12,17 @@ final class KeyFamilies {
     private static final Pattern GROUP_KEY =
             Pattern.compile("muster\\.shard-group\\.(?!default\\.)[a-z][a-z0-9-]{0,39}\\.(shards|label)");
 
-    /** An environment variable has no hyphen, so {@code key.rate} stands for {@code key-rate}. */
+    /**
+     * Matches the keys of a queue. It accepts {@code key.rate} for {@code key-rate}, because an environment variable
+     * cannot contain a hyphen.
+     */
     private static final Pattern QUEUE_KEY =
             Pattern.compile("muster\\.queue\\.[A-Za-z][A-Za-z0-9_-]{0,39}\\.((key[-.])?(concurrency|rate)|capacity)");
 
-    /** An environment variable gives a dot for a hyphen, and the annotation suggests camel case. */
+    /**
+     * Matches the keys of an entity type. It also accepts a dot for a hyphen, as an environment variable gives, and
+     * camel case, as in the annotation.
+     */
     private static final Pattern ENTITY_KEY = Pattern.compile("muster\\.entity\\.([\\p{L}\\p{N}._-]{1,100}\\.)?"
             + "((?i)mailbox|concurrency|max[-.]?idle|max[-.]?deliveries|shard[-.]?group)");
 
@@ -45,7 +51,7 @@ final class KeyFamilies {
         boolean allTypes = entity.group(1) == null;
         return switch (entity.group(2).toLowerCase(Locale.ROOT).replaceAll("[-.]", "")) {
             case "maxidle" -> keys.duration(name, "0s", "366d");
-            // For all types at once, these two would stop entities from saving, or hide their state.
+            // These two cannot be set for all types at once: that would stop entities from saving, or hide their state.
             case "concurrency" -> allTypes ? null : keys.integer(name, 0, LIMIT_MAX);
             case "shardgroup" -> allTypes ? null : keys.text(name);
             default -> keys.integer(name, 1, LIMIT_MAX);

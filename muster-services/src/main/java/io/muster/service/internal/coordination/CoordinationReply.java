@@ -29,7 +29,10 @@ public sealed interface CoordinationReply {
     /** The name is in use with another number of permits. */
     record Conflict(int permits) implements CoordinationReply {}
 
-    /** The permits are free after a delay, and are reserved if the caller waits that long. */
+    /**
+     * The permits are available after {@code delayMillis}. They are reserved if the caller is willing to wait that
+     * long.
+     */
     @Added(level = Levels.RATES_AND_TASKS)
     record Permits(boolean reserved, long delayMillis) implements CoordinationReply {}
 

@@ -11,7 +11,7 @@ public sealed interface LockCommand extends CoordinationCommand {
     /** Keeps a lease alive. */
     record Renew(long lease) implements LockCommand {}
 
-    /** Ends a lease, unless it was renewed since the leader saw this count. */
+    /** Ends a lease, unless it has been renewed since the leader saw its count of {@code renewals}. */
     record Expire(long lease, long renewals) implements LockCommand {}
 
     /** Requests a permit and renews the lease. A repetition returns the state of the request. */

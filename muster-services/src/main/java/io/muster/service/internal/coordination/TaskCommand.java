@@ -27,8 +27,8 @@ public sealed interface TaskCommand extends CoordinationCommand {
     record Declare(String name, long token, String times) implements Fenced {}
 
     /**
-     * Like {@link Declare}, and also stores from which time the next occurrence is computed. Changed times count from
-     * {@code since}, up to which the holder has recorded the occurrences of the former times.
+     * Like {@link Declare}, and also stores from which time the next occurrence is computed. If {@code times} has
+     * changed, the new times apply from {@code since}. The holder has recorded the former occurrences up to then.
      */
     @Added(level = Levels.RATES_AND_TASKS)
     record Redeclare(String name, long token, String times, boolean fromEnd, long since) implements Fenced {}

@@ -9,10 +9,10 @@ import java.util.List;
  * line}, or may quote only the beginning or some lines of a value.
  */
 public final class Secrets {
-    /** Shorter strings match too often by chance. */
+    /** The length below which a secret is not masked, because shorter strings match too often by chance. */
     private static final int LENGTH_MIN = 4;
 
-    /** A beginning of this length is masked, whatever follows it. */
+    /** The length from which a matching prefix of a secret is masked, whatever follows it. */
     private static final int PREFIX_MIN = 16;
 
     private static final String CUT = "...";
@@ -40,7 +40,7 @@ public final class Secrets {
         return masked.append(text, copied, text.length()).toString();
     }
 
-    /** Each character keeps its index. */
+    /** Replaces line breaks and other control characters one for one, so that each character keeps its index. */
     private static String oneLine(String text) {
         return Names.shown(text, Integer.MAX_VALUE);
     }
@@ -66,7 +66,10 @@ public final class Secrets {
         }
     }
 
-    /** The match may include the first dots of the mark, if the secret continues with dots. */
+    /**
+     * Returns whether the text was shortened with "..." at {@code end}. The mark may begin before {@code end}, because
+     * its dots are part of the match if the secret also continues with dots.
+     */
     private static boolean isCut(String text, int end) {
         for (int matched = 0; matched <= CUT.length(); matched++) {
             if (text.startsWith(CUT, end - matched)) {

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The definition of an {@link Operation}.
  *
- * @param parameters their names; a required one ends with {@code !}
+ * @param parameters the names of its parameters; a required one ends with {@code !}
  * @param role the lowest role that may call it
- * @param done the format of the command line's answer if the path is also a verb that takes the required parameters;
- *     otherwise null
+ * @param done the format of the message that the command line prints on success, if the operation is also a command
+ *     that takes just the required parameters; otherwise null
  */
 public record Declaration(
         String method,

@@ -232,7 +232,7 @@ public enum Operation {
 
     private final Declaration declaration;
 
-    /** A request for an operation. Its arguments are names and values in turn, and a null value is left out. */
+    /** A request for an operation. {@code arguments} alternates names and values. Null values are not sent. */
     public record Call(Declaration operation, List<@Nullable Object> arguments) {}
 
     Operation(Declaration declaration) {
@@ -254,7 +254,7 @@ public enum Operation {
         return new Call(declaration, arguments);
     }
 
-    /** Returns a request with names and values in turn. */
+    /** Returns a request whose arguments are given as alternating names and values. */
     public Call named(@Nullable Object... arguments) {
         return new Call(declaration, Arrays.asList(arguments));
     }

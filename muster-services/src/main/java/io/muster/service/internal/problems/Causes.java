@@ -5,16 +5,22 @@ import io.muster.status.Redaction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reduces the text of a failure to its cause, which equal failures share and which a monitor may see. */
+/**
+ * Reduces the text of a failure to its cause. Similar failures have the same cause, and it contains no application
+ * values, so a caller with the monitor role may see it.
+ */
 public final class Causes {
     private static final int LENGTH_MAX = 200;
     private static final Pattern ATTEMPT = Pattern.compile(" in attempt \\d+");
     private static final Pattern INNER = Pattern.compile("; caused by ((?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*)(?=[:;]|$)");
 
-    /** Muster's own messages quote the key, which may have no digit. */
+    /** Matches the keys that Muster's own messages quote. {@code WORD} would miss a key without a digit. */
     private static final Pattern KEY = Pattern.compile("'[^']*'|(?<=\\w/)\\S*[^\\s:;,]");
 
-    /** A word with a digit is usually a key or an amount. Error codes, class names and quoted names stay. */
+    /**
+     * Matches words with a digit, which are usually keys or amounts and are masked. Group 1 matches what is kept: error
+     * codes, class names and the quoted names of activities.
+     */
     private static final Pattern WORD = Pattern.compile(
             "(MUSTER-\\d{4}|(?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*|(?<=activity )'[^']*')|[\\w-]*\\d[\\w-]*");
 

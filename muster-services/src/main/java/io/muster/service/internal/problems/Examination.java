@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Runs the sources of problems on a thread of its own, one round at a time, so that callers wait only up to a deadline.
- * The rounds take at most a tenth of the time, however many callers there are. Thread-safe.
+ * Polls the sources of problems on a separate thread, one round at a time, so that callers wait only up to a deadline.
+ * However many callers there are, rounds run for at most a tenth of the elapsed time. Thread-safe.
  */
 final class Examination {
     private static final Duration WAIT = Duration.ofSeconds(1);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Collects the problems that one node finds. A <em>scope</em> is something that several nodes may see alike, such as a
- * shard. The list of the cluster takes each scope from one node.
+ * shard. The cluster's list of problems takes each scope from only one node.
  */
 public final class Findings {
     /** The most problems of one kind in a scope, and in the list. */
@@ -29,7 +29,7 @@ public final class Findings {
         this.causes = causes;
     }
 
-    /** Returns false if only numbers are needed, so that no failure must be read. */
+    /** Returns whether sources should read failures to find their causes. If false, only counts are needed. */
     public boolean wantsCauses() {
         return causes;
     }

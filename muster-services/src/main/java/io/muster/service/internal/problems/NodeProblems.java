@@ -96,7 +96,7 @@ final class NodeProblems {
         return member.state() == Member.State.UNREACHABLE;
     }
 
-    /** Returns the members and majorities that this node does not reach. */
+    /** Returns a problem for each member that this node cannot reach, and one if it reaches no majority of a group. */
     List<Problem> ofCluster(List<ClusterStatus> groups) {
         List<Problem> found = new ArrayList<>();
         groups.stream()
@@ -125,7 +125,7 @@ final class NodeProblems {
         unready.get()
                 .ifPresent(reason ->
                         found.add(ProblemKind.NODE_UNREADY.onNode(node.id(), "", Redaction.withoutValues(reason))));
-        // Only a group whose replicas are compared has this in its status.
+        // Adds the failed snapshots known from events. A status reports them only if the group's replicas are compared.
         failedSnapshots.forEach((group, reason) -> {
             if (found.stream()
                     .noneMatch(known -> known.is(ProblemKind.SNAPSHOT_FAILING)
@@ -136,7 +136,7 @@ final class NodeProblems {
         return found;
     }
 
-    /** Returns the problems in the statuses of one node, which may be another. */
+    /** Returns the problems in the group statuses of one node, which need not be this node. */
     static List<Problem> of(List<ClusterStatus> groups) {
         List<Problem> found = new ArrayList<>();
         for (ClusterStatus group : groups) {
@@ -147,7 +147,7 @@ final class NodeProblems {
             }
             for (String message : group.warning() == null ? new String[0] : BEFORE_CODE.split(group.warning(), -1)) {
                 ProblemKind kind = KINDS.getOrDefault(message.split(" ", 2)[0], ProblemKind.NODE_WARNING);
-                // Each group repeats the warnings of its node.
+                // Only these kinds name the group. The others concern the node, and every group's status repeats them.
                 boolean ofGroup = kind == ProblemKind.FORK
                         || kind == ProblemKind.SWITCH_WAITING
                         || kind == ProblemKind.SNAPSHOT_FAILING;

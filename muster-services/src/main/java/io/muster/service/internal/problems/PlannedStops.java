@@ -75,7 +75,7 @@ public final class PlannedStops {
         }
     }
 
-    /** Returns whether a member may be absent or unready now. */
+    /** Returns whether a member is probably restarting, so that it may be absent or unready without an alert. */
     public boolean isExcused(String member) {
         Long until = excusedUntil.get(member);
         return until != null && Waits.left(node.host(), until).isPositive();

@@ -31,13 +31,15 @@ public record Problem(
         long count,
         String example,
         String remedy) {
-    /** The cause of the work that is counted, and whose failures were not read or do not fit into the list. */
+    /**
+     * The placeholder cause for work that was counted, but whose failures were not read or do not fit into the list.
+     */
     public static final String OTHER_CAUSES = "not examined";
 
     private static final List<String> ORDER =
             Stream.of(ProblemKind.values()).map(ProblemKind::label).toList();
 
-    /** Returns whether this problem has a kind. */
+    /** Returns whether this problem is of the given kind. */
     public boolean is(ProblemKind other) {
         return kind.equals(other.label());
     }
@@ -53,7 +55,10 @@ public record Problem(
         return title + (place.isEmpty() ? "" : " (" + place + ")") + ": " + (count > 1 ? count + " x " : "") + cause;
     }
 
-    /** Returns what stays the same while a problem lasts. The message of a node has figures that change. */
+    /**
+     * Returns a key that stays the same while this problem lasts. For a node's problem it omits the text of the
+     * message, whose figures change.
+     */
     public List<String> identity() {
         String lasting = node.isEmpty()
                 ? cause
@@ -75,8 +80,8 @@ public record Problem(
     }
 
     /**
-     * Adds up equal problems, and sorts them by urgency and count. Beyond {@code max} of a kind for one node or for the
-     * cluster, the rest become one.
+     * Merges equal problems by adding their counts, and sorts them by urgency and count. If one node or the cluster has
+     * more than {@code max} problems of a kind, the excess ones are merged into one.
      */
     static List<Problem> merged(Stream<Problem> problems, int max) {
         Map<List<String>, Problem> distinct = new LinkedHashMap<>();

@@ -10,11 +10,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides which problems one node posts to its webhook. A problem must last before it is posted, and must stay away
- * before its end is, so that a restart or an election raises no alert. Not thread-safe.
+ * Decides which problems one node posts to its webhook. A problem is posted only after it has lasted for some time, and
+ * is posted as solved only after it has been absent as long. A restart or an election therefore raises no alert. Not
+ * thread-safe.
  */
 public final class ProblemChanges {
-    /** Bounds the posts about a kind whose causes keep changing. */
+    /** The most problems of one kind that are tracked. It limits the posts if their causes keep changing. */
     private static final int TRACKED_PER_KIND = 100;
 
     private final String node;
@@ -81,12 +82,18 @@ public final class ProblemChanges {
                         (same, known) -> new Tracked(known.problem(), known.firstSeen(), known.lastSeen(), false)));
     }
 
-    /** A node posts its own problems. The first of the nodes with a webhook posts all others. */
+    /**
+     * Returns whether this node posts a problem. A node with a webhook posts its own problems, and the one with the
+     * lowest id also posts all others.
+     */
     private boolean isPoster(Problem problem, Set<String> posters) {
         return node.equals(posters.contains(problem.node()) ? problem.node() : Collections.min(posters));
     }
 
-    /** The problems of a node leave the list while it is absent, and a cause leaves a sample. Neither solves them. */
+    /**
+     * Returns whether a problem would be in the view if it still existed. It may be missing without being solved if its
+     * node is absent, or if its kind lists only a sample of the causes.
+     */
     private static boolean isVisible(Problem problem, ProblemMonitor.View view) {
         return view.problems().stream()
                 .noneMatch(other -> (other.is(ProblemKind.NODE_ABSENT)

@@ -119,7 +119,7 @@ public final class ProblemMonitor {
                 .toList();
     }
 
-    /** The question lists the scopes that the asking node has examined itself. */
+    /** Answers another node with this node's findings, except for the scopes that {@code question} lists as known. */
     private byte[] answer(byte[] question) {
         Set<String> known =
                 Set.copyOf(new String(question, StandardCharsets.UTF_8).lines().toList());
@@ -127,14 +127,17 @@ public final class ProblemMonitor {
                 .filter(scope -> !known.contains(scope.name()))
                 .toList();
         byte[] report = Json.write(new Report(posts, scopes)).getBytes(StandardCharsets.UTF_8);
-        // What does not fit is left to the other replicas. The node's own status comes first, and is small.
+        // Drops scopes until the report fits; other replicas can supply them. The node's status is first and small.
         for (int size = scopes.size() / 2; report.length > Requests.BODY_BYTES_MAX; size /= 2) {
             report = Json.write(new Report(posts, scopes.subList(0, size))).getBytes(StandardCharsets.UTF_8);
         }
         return report;
     }
 
-    /** A member of an earlier release tells only its status, and one without services and management nothing. */
+    /**
+     * Asks a member for its report. For a member with an earlier Muster version, the report is derived from its status.
+     * For one that runs neither services nor the management API, it is empty.
+     */
     private CompletableFuture<Report> ask(String member, byte[] question, String group) {
         return send(member, TOPIC, question, Report.class)
                 .exceptionallyCompose(failure -> !isUnknownTopic(failure)
@@ -159,7 +162,10 @@ public final class ProblemMonitor {
                 .thenApply(reply -> Json.as(Json.parse(new String(reply, StandardCharsets.UTF_8)), type));
     }
 
-    /** One scrape reads all kinds, so they share a count. It reads no failure and asks no member. */
+    /**
+     * Returns the value of the gauge for one kind. The counts of all kinds are cached briefly, because one scrape reads
+     * them all. Counting reads no failures and asks no other member.
+     */
     private long count(ProblemKind kind) {
         Counts known = counts;
         if (known == null || !Waits.left(node.host(), known.expires()).isPositive()) {

@@ -113,9 +113,9 @@ public final class GroupQueries<S> {
     /**
      * Creates the queries of the groups that share a request topic.
      *
-     * @param longPollsMax the number of waiting callers beyond which further ones poll, so that all topics together
-     *     leave room among the {@linkplain Requests#OPEN_MAX open requests} of this node. The queries of other
-     *     nodes get the same share of the pool of the services
+     * @param longPollsMax the most callers that may wait on the leader with a long poll; further callers use short
+     *     polls. This keeps all topics together below the limit on {@linkplain Requests#OPEN_MAX open requests} of this
+     *     node. Queries from other nodes may use the same fraction of the services' thread pool
      */
     public GroupQueries(MusterNode node, String topic, int longPollsMax, Replicas<S> replicas) {
         this.replicas = replicas;
@@ -124,7 +124,7 @@ public final class GroupQueries<S> {
         this.pooled = new Semaphore(POOL_THREADS * longPollsMax / Requests.OPEN_MAX);
         this.node = node;
         this.host = node.host();
-        // A late request for a result of an earlier process must find none.
+        // Numbers start from the clock, so that a late request for an earlier process's result matches none.
         this.lastKept = host.clock().millis() << 16;
     }
 
@@ -132,7 +132,7 @@ public final class GroupQueries<S> {
     public void start() {
         node.requests().serve(topic, body -> {
             Request request = Objects.requireNonNull(REQUESTS.decode(body));
-            // A long poll would keep a thread of the bounded pool for its whole wait.
+            // A long poll gets its own thread, because it would occupy one of the bounded pool for its whole wait.
             Executor threads = request instanceof Ask ask && ask.waitMillis() > 0
                     ? task -> host.start("muster-query", task)
                     : this::executeShort;
@@ -140,7 +140,10 @@ public final class GroupQueries<S> {
         });
     }
 
-    /** Runs a query on the pool while this topic's share lasts. A query may wait for a quorum, however short it is. */
+    /**
+     * Runs a query on the shared pool, or on a new thread if this topic's share of the pool is in use. The share is
+     * limited because even a short query may wait for a quorum.
+     */
     private void executeShort(Runnable task) {
         if (!pooled.tryAcquire()) {
             host.start("muster-query", task);
@@ -161,8 +164,8 @@ public final class GroupQueries<S> {
     }
 
     /**
-     * Runs a query. From a node without a replica, {@code LOCAL} reads that of the leader. A limit of zero asks it
-     * once.
+     * Runs a query. On a node without a replica, {@code LOCAL} reads the leader's replica. If {@code limit} is zero,
+     * the leader is asked only once.
      */
     public <A, T> @Nullable T read(
             Address group, Consistency level, GroupQuery<S, A, T> query, A argument, Duration limit) {
@@ -182,7 +185,7 @@ public final class GroupQueries<S> {
                 }
                 reason = ((Refused) response).reason();
             } catch (GroupException e) {
-                // The next round asks the leader.
+                // The local replica is being dropped, so the next iteration asks the leader.
             } catch (InterruptedException e) {
                 throw interrupted();
             }
@@ -274,7 +277,9 @@ public final class GroupQueries<S> {
         return response;
     }
 
-    /** A leader that is silent for longer has been replaced. */
+    /**
+     * Returns how long to wait for the leader's answer. A leader that is silent for longer has probably been replaced.
+     */
     private Duration silence() {
         return Waits.max(Driver.IDLE, node.config().timing().electionTimeout());
     }

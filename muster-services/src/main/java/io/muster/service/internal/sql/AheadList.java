@@ -27,7 +27,7 @@ public record AheadList(DataSource source, String cluster, Host host) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int PAGE_MAX = 1000;
 
-    /** An owner, and when the last of its steps began. */
+    /** An execution or entity whose SQL is ahead of the log, and the time at which the last of its steps began. */
     public record Entry(String id, StepOwner owner, Instant committed) {}
 
     private interface Use {

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements on the list of the owners for which the database is ahead of a recovered cluster. Each owner has a
- * row in {@code muster_effect}, under a shard that no release sweeps. The list therefore needs no further table.
+ * The SQL statements on the list of owners (executions and entities) whose SQL has committed beyond the log of a
+ * recovered cluster. Each owner has a row in {@code muster_effect}, under a shard name that no Muster version sweeps.
+ * The list therefore needs no table of its own.
  */
 final class AheadRows {
     private static final String SELECT = "select step, result, created from muster_effect where ";
@@ -47,7 +48,10 @@ final class AheadRows {
         }
     }
 
-    /** Returns why a step must not run, or null. The run that has committed the SQL finds its own rows. */
+    /**
+     * Returns why a step of this owner must not run, or null. Only another run than the listed one is refused, because
+     * the run that has committed the SQL finds its own rows and does not repeat them.
+     */
     SqlSteps.@Nullable Foreign refusal(StepOwner owner) throws SQLException {
         for (AheadList.Entry entry : query(SELECT + "step = ?", key(owner.id()))) {
             if (!entry.owner().run().equals(owner.run())) {

@@ -20,12 +20,15 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Finds the steps of one shard that have committed beyond its rewound log, and adds their owners to {@link AheadRows}.
- * A row of {@code muster_fence} has its progress, so that a later leader neither begins again nor restores an entry
- * that an operator has dismissed.
+ * Finds the SQL steps of one shard that have committed after the point to which a recovery has rewound its log, and
+ * adds their owners to {@link AheadRows}. A row of {@code muster_fence} records the progress, so that a later leader
+ * neither starts over nor restores an entry that an operator has dismissed.
  */
 final class Comparison {
-    /** One page, in the order of the sweep's index. The beginning of a result holds its header and its owner. */
+    /**
+     * Selects one page of steps, in the order of the sweep's index. It reads only the beginning of each result, which
+     * holds the header and the owner.
+     */
     private static final String ROWS = "select step, substring(result, 1, 4096), created from muster_effect"
             + " where shard = ? and created >= ? and (created, step) > (?, ?) order by created, step limit 1000";
 
@@ -54,14 +57,16 @@ final class Comparison {
         this.progress = shard + "/recovery-" + rewind.recovery();
     }
 
-    /** Returns {@link SqlSteps.Committed} if the list is complete. */
+    /**
+     * Compares the rows that have not been read yet. Returns {@link SqlSteps.Committed} if the list is then complete.
+     */
     SqlSteps.Result run() throws SQLException {
         long reached = tables.exist()
                 ? Statements.number(connection, "select token from muster_fence where shard = ?", progress)
                 : DONE;
         if (reached != DONE) {
             reportOtherName();
-            // No step of the former cluster may commit after its page has been read.
+            // Raises the fence first, so that no step of the former cluster can commit after its page has been read.
             if (!tables.raiseFence(shard, rewind.token(), PAGE_TIME)) {
                 return new SqlSteps.Stalled("a transaction of an earlier leader holds the row of " + shard);
             }
@@ -93,7 +98,8 @@ final class Comparison {
                 }
                 Row last = page.getLast();
                 advance(last.effect().created());
-                // The steps wait meanwhile, so the rows of a cluster that was recovered long ago are not all read.
+                // If the time of the recovered state is unknown, stops an hour after the recovery. SQL steps wait for
+                // this comparison, and a cluster that was recovered long ago has many later rows.
                 boolean beyond = last.effect().created() > rewind.recovery() * 1000 + CLOCK_MARGIN.toMillis();
                 page = beyond && rewind.since() == 0
                         ? List.of()
@@ -104,7 +110,10 @@ final class Comparison {
         }
     }
 
-    /** Without a time, only the rows that name an owner are known to be later than a state below command level 4. */
+    /**
+     * Returns whether a row has committed between the recovered state and the recovery. A state below command level 4
+     * records no time, so only rows that name an owner are then known to be later than it.
+     */
     private boolean isAhead(Row row) {
         return SqlOperation.precedes(row.effect(), rewind.recovery())
                 && (rewind.since() != 0 || !ownerOf(row).kind().equals(StepOwner.UNNAMED));
@@ -155,7 +164,10 @@ final class Comparison {
         }
     }
 
-    /** The rows of the former cluster are not found if the backup was restored under another name. */
+    /**
+     * Warns if the database has rows only for other cluster names. If a backup was restored under a new name, the rows
+     * of the former cluster are not found.
+     */
     private void reportOtherName() throws SQLException {
         String own = cluster + "/";
         String known = "select 1 from muster_fence where substring(shard, 1, ?) = ? limit 1";

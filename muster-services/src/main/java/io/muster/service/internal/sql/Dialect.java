@@ -68,7 +68,8 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
     }
 
     /**
-     * Runs an update in the schema with which a step began. The session has that schema after the transaction.
+     * Runs an update in {@code home}, the schema with which a step began. The session has that schema after the
+     * transaction.
      *
      * @param last whether the commit follows at once; deferred constraints are then checked now
      * @return the number of changed rows
@@ -76,7 +77,8 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
     default int endStep(Connection connection, String home, boolean last, String update, Object... values)
             throws SQLException {
         if (returnTo(connection, home) && !last) {
-            // The flush would go to the wrong schema, and after it Muster can no longer reach the connection.
+            // The container's flush would go to the wrong schema, and after that flush Muster cannot reach the
+            // connection.
             throw new SQLException(ServiceCodes.SCHEMA_CHANGED
                     + " the @Transactional method has returned with another schema selected" + " than '" + home
                     + "': flush in the method, and select that schema again before it returns");

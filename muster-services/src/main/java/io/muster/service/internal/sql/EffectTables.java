@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The statements on {@code muster_fence} and {@code muster_effect}. */
 final class EffectTables {
-    /** One page of the sweep, in the order of its index. MySQL derives no range from the comparison of rows. */
+    /**
+     * Selects one page for the sweep, in the order of its index. The redundant {@code created >= ?} is for MySQL, which
+     * derives no index range from a row comparison.
+     */
     private static final String OLD_ROWS = "select created, step from muster_effect where shard = ? and created < ?"
             + " and created >= ? and (created, step) > (?, ?) order by created, step limit ?";
 
@@ -60,12 +63,12 @@ final class EffectTables {
         connection.commit();
     }
 
-    /** Limits this transaction, so that the next leader can raise the fence if this node freezes. */
+    /** Sets a time limit on this transaction, so that the next leader can raise the fence if this node freezes. */
     void limitTime(Duration timeout) throws SQLException {
         dialect.limitTime(connection, timeout);
     }
 
-    /** Limits the transaction of a step, and notes the schema, because the step may select another. */
+    /** Sets the time limit of a step's transaction, and records the schema, because the step may select another. */
     void beginStep(Duration timeout) throws SQLException {
         home = dialect.beginStep(connection, timeout);
     }
@@ -76,14 +79,14 @@ final class EffectTables {
     }
 
     /**
-     * Waits for the open transactions of earlier leaders, which share a lock on the row. It returns false after two
-     * seconds, so that the caller can report the wait.
+     * Raises a shard's fence to {@code token}. This waits for the open transactions of earlier leaders, which hold a
+     * shared lock on the fence's row. Returns false after two seconds, so that the caller can report the wait.
      */
     boolean raiseFence(String shard, long token, Duration timeout) throws SQLException {
         String insert = "insert into muster_fence (shard, token) values (?, ?)";
         try {
-            // The reads keep InnoDB from waiting for this leader's own steps: it also locks a row that it does not
-            // change. For the same reason the lock of a failed insert is released before the update.
+            // Reads before each write, because InnoDB also locks a row that a write does not change, and would then
+            // wait for this leader's own steps. For the same reason, the commit releases the lock of a failed insert.
             if (peek(shard, timeout) == 0) {
                 dialect.insertIfAbsent(connection, insert, shard, token);
             }
@@ -104,7 +107,7 @@ final class EffectTables {
 
     /** Begins a transaction with limited waits, and reads the fence without a lock. */
     private long peek(String shard, Duration timeout) throws SQLException {
-        // The lock timeout must come before the statement timeout, because only its error names the cause.
+        // The lock timeout must expire before the statement timeout, because only its error names the cause.
         limitTime(timeout.plusSeconds(FENCE_WAIT_SECONDS));
         dialect.limitLockWaits(connection, FENCE_WAIT_SECONDS);
         return Statements.number(connection, FENCE, shard);

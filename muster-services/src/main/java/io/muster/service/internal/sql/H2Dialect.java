@@ -12,7 +12,7 @@ final class H2Dialect implements Dialect {
 
     @Override
     public boolean hasTable(Connection connection, String table) throws SQLException {
-        // H2 has three states for a missing table, and all start alike.
+        // H2 has three SQL states for a missing table, and all start with 42S0.
         return Statements.succeeds(
                 connection,
                 e -> String.valueOf(e.getSQLState()).startsWith("42S0"),

@@ -98,7 +98,10 @@ public final class JdbcSteps implements SqlSteps {
                 || (source != null && comparisons.of(rewind, source, host()).getNow(null) instanceof Committed);
     }
 
-    /** Until the list is complete, a step cannot know whether it repeats the SQL of a lost execution. */
+    /**
+     * Waits briefly for the {@code Comparison} of a recovered shard, and returns {@code Stalled} if it is not complete.
+     * Until then, a step cannot know whether it would repeat the SQL of a lost execution.
+     */
     private Result awaitComparison(@Nullable Rewind rewind, DataSource source) {
         if (rewind == null || rewind.recovery() == 0) {
             return new Committed(Bytes.EMPTY);
@@ -124,12 +127,16 @@ public final class JdbcSteps implements SqlSteps {
                     requireSharing(source, key);
                     return attempt.perform(tables, key, step.operation(), work);
                 }),
-                // The claim waits for a commit that is under way. If it gets the row, nothing has committed.
+                // After a failed commit, claims the row again. That waits for a commit under way. If the claim gets the
+                // row, nothing has committed.
                 cause -> new SqlAttempt(host(), step.timeout())
                         .run(source, tables -> claim(tables, step, key -> new Failed(cause))));
     }
 
-    /** A pool outside of JTA may also turn auto-commit off, and the outcome would then never commit. */
+    /**
+     * Throws unless a second connection of the data source joins the step's JTA transaction. A pool outside of JTA may
+     * also turn auto-commit off, and the outcome would then never commit.
+     */
     @SuppressWarnings("ReferenceEquality") // a data source has no other identity
     private void requireSharing(DataSource source, String key) throws SQLException {
         if (sharing != source) {
@@ -222,7 +229,9 @@ public final class JdbcSteps implements SqlSteps {
         });
     }
 
-    /** The sweep works without the index, so a failure is only reported. */
+    /**
+     * Creates the index for the sweep if it is missing. A failure is only logged, because the sweep works without it.
+     */
     private void index(EffectTables tables) {
         if (!database.createsTables() || !due("index", SWEEP_EVERY)) {
             return;

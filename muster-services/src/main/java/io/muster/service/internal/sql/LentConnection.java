@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The view of a connection that user code gets. It cannot end the transaction, and is void after the step. */
+/** The view of a connection that user code gets. It cannot end the transaction, and is unusable after the step. */
 final class LentConnection implements InvocationHandler, AutoCloseable {
     private final Connection connection;
     private volatile boolean returned;

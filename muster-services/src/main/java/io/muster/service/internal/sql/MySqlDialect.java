@@ -6,8 +6,9 @@ import java.sql.Statement;
 import java.time.Duration;
 
 /**
- * The dialect of MariaDB and MySQL. Their limits belong to the session, so user variables keep the application's
- * values until {@link #removeLimits}. Only MariaDB executes the comments that start with {@code M!}.
+ * The dialect of MariaDB and MySQL. Their time limits apply to the whole session, so the application's values are saved
+ * in user variables until {@link #removeLimits} restores them. Only MariaDB executes the comments that start with
+ * {@code M!}.
  */
 final class MySqlDialect implements Dialect {
     private static final int DUPLICATE_KEY = 1062;
@@ -43,7 +44,7 @@ final class MySqlDialect implements Dialect {
                 > 0;
     }
 
-    /** It does not use {@code insert ignore}, which would also hide a truncated value. */
+    /** Inserts a row and catches a duplicate key. {@code insert ignore} would also hide a truncated value. */
     @Override
     public boolean insertIfAbsent(Connection connection, String insert, Object... values) throws SQLException {
         return Statements.succeeds(connection, e -> e.getErrorCode() == DUPLICATE_KEY, insert, values);
@@ -74,7 +75,8 @@ final class MySqlDialect implements Dialect {
         if (schema(connection).equals(schema)) {
             return false;
         }
-        // A driver remembers the name, and heeds only the one of these two calls that its settings choose.
+        // Tells the driver too, which caches the name. Depending on its settings, it honors only one of these two
+        // calls.
         connection.setCatalog(schema);
         connection.setSchema(schema);
         try (Statement statement = connection.createStatement()) {
@@ -90,7 +92,7 @@ final class MySqlDialect implements Dialect {
 
     @Override
     public void limitTime(Connection connection, Duration timeout) throws SQLException {
-        // The node's own timer comes first, so that a timeout has one cause and one message.
+        // Adds a margin so that the node's own timer fires first, and a timeout always has the same cause and message.
         long seconds = Math.min(timeout.toSeconds() + 2, SECONDS_MAX);
         Statements.execute(connection, LIMIT.replace("SECONDS", Long.toString(seconds)));
     }

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 /** The dialect of PostgreSQL. All its limits end with the transaction. */
 final class PostgresDialect implements Dialect {
     /**
-     * A server notices a closed socket during a statement only if it is told to check, which PostgreSQL 14 and later
-     * can do on Linux. Elsewhere the statement timeout ends the statement; a shorter one of the application stays.
+     * Returns the search path, and sets the time limits of the transaction. It also makes the server check for a closed
+     * socket during a statement, which PostgreSQL 14 and later can do on Linux. Elsewhere only the statement timeout
+     * ends the statement. A shorter statement timeout of the application is kept.
      */
     private static final String LIMITS = """
             select current_setting('search_path'), set_config('idle_in_transaction_session_timeout', ?, true),
@@ -20,7 +21,7 @@ final class PostgresDialect implements Dialect {
               case when current_setting('client_connection_check_interval', true) = '0' and version() like '%linux%'
                 then set_config('client_connection_check_interval', '200', true) end""";
 
-    /** Returns the step's search path. If that is another, it gives the session its own back. */
+    /** Returns the search path that the step has left, and restores the session's original path if it differs. */
     private static final String RETURN = """
             select path, case when path <> ? then set_config('search_path', ?, false) end
             from (select current_setting('search_path') as path offset 0) as step;
@@ -36,10 +37,10 @@ final class PostgresDialect implements Dialect {
         return Statements.number(connection, "select count(to_regclass(?))", table) == 1;
     }
 
-    /** Concurrent creations of one table fail despite {@code if not exists}. */
+    /** Takes an advisory lock, because concurrent creations of one table fail despite {@code if not exists}. */
     @Override
     public void lockCreation(Connection connection) throws SQLException {
-        // One lock for all tables, which is the one that earlier releases take.
+        // One lock covers all tables. Its key is the one that earlier Muster versions use.
         Statements.execute(connection, "select pg_advisory_xact_lock(hashtext('muster_effect'))");
     }
 
@@ -74,7 +75,10 @@ final class PostgresDialect implements Dialect {
         return false;
     }
 
-    /** Needs one round trip, unless a flush follows in another schema. */
+    /**
+     * Restores the schema and runs the update in one round trip. If the step has selected another schema and a flush
+     * follows, a second statement selects that schema again for the rest of the transaction.
+     */
     @Override
     public int endStep(Connection connection, String home, boolean last, String update, Object... values)
             throws SQLException {
@@ -102,7 +106,7 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public String beginStep(Connection connection, Duration timeout) throws SQLException {
-        // The node's own timer comes first, so that a timeout has one cause and one message.
+        // Adds a margin so that the node's own timer fires first, and a timeout always has the same cause and message.
         String millis = Long.toString(Math.min(timeout.toMillis() + 1000, Integer.MAX_VALUE));
         return Statements.text(connection, LIMITS, millis, millis + " ms", millis);
     }

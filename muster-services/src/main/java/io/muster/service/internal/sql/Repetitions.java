@@ -10,20 +10,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds how often this node runs the method of a step without an outcome. Each such run uses a part of the step's
- * budget. This class is thread-safe.
+ * Limits how often this node reruns the method of an SQL step that ends without an outcome. Each such run costs a part
+ * of the step's budget, depending on the error. This class is thread-safe.
  */
 final class Repetitions {
     private static final int BUDGET = 100;
     private static final int LOST_CONNECTION = 20;
     private static final int CONFLICT = 5;
 
-    /** While other steps commit, a conflict is probably contention for a row, which ends by itself. */
+    /**
+     * The cost of a conflict while other steps commit. It is low because that is probably temporary contention for a
+     * row.
+     */
     private static final int CONFLICT_AMID_COMMITS = 1;
 
     private static final int STEPS_MAX = 10_000;
 
-    /** A step that has not come back for this long has ended, or runs on another node. */
+    /** How long after its last run a step may be forgotten. By then it has ended, or runs on another node. */
     private static final Duration ABANDONED = Duration.ofHours(1);
 
     private final Map<String, Used> steps = new HashMap<>();
@@ -39,7 +42,7 @@ final class Repetitions {
                 steps.values().removeIf(used -> nanoTime - used.nanoTime() > ABANDONED.toNanos());
             }
             if (steps.size() >= STEPS_MAX) {
-                // The counted steps end, and make room for this one.
+                // The map is full, so this run is not counted. There is room again when the tracked steps end.
                 return;
             }
             before = new Used(0, 0, cause, commits, nanoTime);

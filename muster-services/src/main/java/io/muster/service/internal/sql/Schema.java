@@ -18,7 +18,10 @@ final class Schema {
 
     private Schema() {}
 
-    /** Looks first, because an application may have created the table and lack the right to create any. */
+    /**
+     * Creates a table if it is missing. It checks first, because the application may have created the table itself and
+     * may lack the right to create tables.
+     */
     static void require(Connection connection, String table, boolean create) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (dialect.hasTable(connection, table)) {
@@ -34,7 +37,8 @@ final class Schema {
         try {
             dialect.limitTime(connection, CREATION_TIME);
             dialect.lockCreation(connection);
-            // Even with "if not exists", the creation of an index waits for all writers of its table.
+            // Checks again under the lock: even with "if not exists", creating an index waits for all writers of its
+            // table.
             if (!dialect.hasTable(connection, table)) {
                 for (String statement : statements(resource)) {
                     Statements.execute(connection, statement);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SqlAttempt {
     private static final int VALIDATION_SECONDS = 2;
 
-    /** The container's timeout is later than the step's, so that a timeout has one cause and one message. */
+    /** Added to the step's timeout for the container's transaction, so that the step's timer always fires first. */
     private static final Duration CONTAINER_MARGIN = Duration.ofSeconds(30);
 
     private final Host host;
@@ -32,7 +32,7 @@ final class SqlAttempt {
     private final Thread thread = Thread.currentThread();
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
     private volatile boolean timedOut;
-    /** The driver's connection, until its pool may have it back. Guarded by this. */
+    /** The driver's connection, which a timeout aborts; null once its pool may reuse it. Guarded by this. */
     private @Nullable Connection abortable;
 
     private Transactions.@Nullable Open transaction;
@@ -66,7 +66,8 @@ final class SqlAttempt {
                 finish();
             }
             if (timedOut) {
-                // The abort may have come after the last use, and a pool learns of it only through an error.
+                // Touches the connection, because the abort may have come after its last use, and a pool learns of an
+                // abort only through an error.
                 rolledBack(connection);
             }
             return result;
@@ -118,7 +119,8 @@ final class SqlAttempt {
             } finally {
                 removeLimits();
                 if (timedOut) {
-                    // The container must not roll back on an interrupted thread.
+                    // Clears the timeout's interrupt, because the container must not roll back on an interrupted
+                    // thread.
                     finish();
                 }
             }
@@ -138,7 +140,10 @@ final class SqlAttempt {
                 + " persistence unit");
     }
 
-    /** Uses the driver's connection, because a pool refuses all statements of a transaction that must roll back. */
+    /**
+     * Removes the time limits. It uses the driver's connection, because a pool refuses all statements of a transaction
+     * that must roll back.
+     */
     private void removeLimits() {
         Connection connection = abortable();
         try {
@@ -150,7 +155,10 @@ final class SqlAttempt {
         }
     }
 
-    /** Returns null, or the reason of the failure. A persistence context is flushed here, so it may be the user's. */
+    /**
+     * Commits, and returns the cause of a failure, or null. The commit flushes any persistence context, so the failure
+     * may come from the application's entities.
+     */
     private static @Nullable Throwable commit(Transactions.Open open) {
         try {
             open.commit();
@@ -177,7 +185,10 @@ final class SqlAttempt {
         }
     }
 
-    /** Does not throw, because its error would hide the one that broke the connection. */
+    /**
+     * Rolls back, and restores the connection's limits and auto-commit mode. A failure is only logged, because it would
+     * hide the error that broke the connection.
+     */
     static void restore(Connection connection, boolean autoCommit) {
         try {
             connection.rollback();
@@ -254,8 +265,8 @@ final class SqlAttempt {
                                 + " rollback: do not catch the exception of an EntityManager or of a"
                                 + " @Transactional method");
             }
-            // A deferred constraint must fail now, because a failed commit is repeated. Under JTA it must wait for the
-            // flush, and a failed commit is examined.
+            // Checks deferred constraints now, because a failed commit would be retried. Under JTA the check must wait
+            // for the flush, and a failed commit is examined instead.
             tables.store(key, operation == null ? result : operation.stored(result), transaction == null);
         } catch (Throwable e) {
             UserFailures.unlessCrash(e);
@@ -274,7 +285,7 @@ final class SqlAttempt {
         return new SqlSteps.Committed(result);
     }
 
-    /** Uses the driver's connection, for the same reason as {@link #removeLimits}. */
+    /** Restores the schema after a failure, on the driver's connection for the same reason as {@link #removeLimits}. */
     private void leaveSchema(EffectTables tables) {
         Connection connection = abortable();
         try {
@@ -286,7 +297,10 @@ final class SqlAttempt {
         }
     }
 
-    /** Only the container may roll back a connection that is in its transaction. */
+    /**
+     * Returns whether the connection is broken. Without JTA it tries a rollback. Under JTA it validates the driver's
+     * connection, because only the container may roll back.
+     */
     private boolean broken(Connection connection) {
         if (transaction == null) {
             return !rolledBack(connection);

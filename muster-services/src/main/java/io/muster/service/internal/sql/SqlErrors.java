@@ -12,7 +12,10 @@ final class SqlErrors {
     /** Serialization failure and deadlock. */
     private static final Set<String> CONFLICTS = Set.of("40001", "40P01");
 
-    /** MariaDB's write conflict under {@code innodb_snapshot_isolation}, which has only the general state. */
+    /**
+     * MariaDB's error code for a write conflict under {@code innodb_snapshot_isolation}. Its SQL state is the generic
+     * HY000.
+     */
     private static final int RECORD_CHANGED = 1020;
 
     /**

@@ -10,15 +10,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an SQL step does, as its row in {@code muster_effect} records it before the outcome. A recovery rewinds the log
- * and not the database, so a later step can have the key of a row that another operation has written.
+ * Identifies what an SQL step does. The step's row in {@code muster_effect} stores this as a header before the outcome.
+ * A recovery rewinds the log and not the database, so a later step can have the key of a row that another operation has
+ * written.
  *
  * @param method the digest of the method and, for an entity, of its address
  * @param input the digest of the arguments and, for an entity, of its state before the call
  * @param code the fingerprint of the calling workflow, or 0
  * @param recovery the {@linkplain io.muster.ApplyContext#recovery number of the shard's latest recovery}
  * @param mode how the operation is recorded and compared
- * @param owner the owner, which is recorded after the header; null while a member may be unable to read it
+ * @param owner the execution or entity that runs the step, which is recorded after the header; null while a member may
+ *     be unable to read it
  */
 public record SqlOperation(
         long method,
@@ -28,8 +30,8 @@ public record SqlOperation(
         Mode mode,
         @Nullable StepOwner owner) {
     /**
-     * No MessagePack value begins with this byte, so it tells a header from an outcome of command level 1. After the
-     * header, it tells an owner from an outcome.
+     * The byte that begins a header, and after the header an owner. No MessagePack value begins with it, so it
+     * distinguishes both from an outcome, such as that in a row of command level 1, which has no header.
      */
     private static final byte MARKER = (byte) 0xc1;
 
