@@ -105,7 +105,7 @@ public final class GroupTable {
         if (absence != null) {
             throw new GroupException(GroupException.Reason.NOT_HERE, name, absence.why, null);
         }
-        // The flag is read first: absence proves nothing unless the catalog was current before the lookup.
+        // Reads the flag first: a missing group proves nothing unless the catalog was up to date before the lookup.
         boolean complete = known;
         GroupCatalog.Listed listed = catalog.groups().get(name);
         if (!complete || (listed != null && !listed.deleted())) {

@@ -12,7 +12,7 @@ import io.muster.snapshot.SnapshotStore;
 import java.util.function.Consumer;
 
 /**
- * The parts of a running node that the agents of its groups use from their own threads.
+ * The parts of a running node that its groups' background components use from their own threads.
  *
  * @param halt halts the node
  */

@@ -11,10 +11,11 @@ import io.muster.raft.Restored;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the heap and the disk of one replica that this node no longer holds.
+ * Frees the heap and disk space of one replica that this node no longer holds.
  *
- * <p>The replica is frozen first. A marker then passes the log thread, the applier and the snapshot thread, behind all
- * work of that replica. When it has returned, no event of the old replica is left, and an empty one takes its place.
+ * <p>The replica is frozen first. A marker task then passes through the log thread, the applier and the snapshot
+ * thread, queued behind all work of that replica. Once the marker has returned, no event of the old replica is left,
+ * and an empty replica takes its place.
  */
 @ConfinedTo("loop")
 final class ReplicaDrop {
@@ -30,7 +31,7 @@ final class ReplicaDrop {
     private boolean running;
     private boolean drained;
     // The group's stored state after its log was emptied, or null until then. The log thread writes it, and the event
-    // loop reads it once returned is set.
+    // loop reads it once {@code returned} is true.
     private volatile @Nullable Restored emptied;
     private volatile long floor;
     private volatile boolean returned;
@@ -45,7 +46,7 @@ final class ReplicaDrop {
         this.loop = loop;
         this.storage = storage;
         this.floors = floors;
-        // The last writes of the replica reach the log thread at the end of this iteration.
+        // Starts in a later loop iteration: the replica's last writes reach the log thread at the end of this one.
         this.startAt = now + 1;
         group.driver().freeze();
     }
@@ -59,7 +60,7 @@ final class ReplicaDrop {
         if (!running && now - startAt >= 0) {
             running = loop.log().offer(new LogTask.Change(() -> emptyLog(id), () -> emptyState(id)));
         } else if (returned && !drained) {
-            // This iteration still delivers the events that preceded the marker.
+            // Waits one more tick, because this iteration still delivers the events that preceded the marker task.
             drained = true;
         } else if (drained) {
             Restored empty = emptied;
@@ -68,7 +69,7 @@ final class ReplicaDrop {
                 group.driver().reopen(empty);
                 return true;
             }
-            // The disk is full, or a backup still reads a snapshot.
+            // Retries later, because the disk is full or a backup is still reading a snapshot.
             running = false;
             drained = false;
             returned = false;

@@ -137,7 +137,8 @@ public final class ShardDirectory {
             return;
         }
         Status local = driver.status();
-        // A later configuration here may admit this node again, and the leader may already count on this log.
+        // Keeps the replica if its configuration is newer than the report. That configuration may admit this node
+        // again, and the leader may already rely on this node's log.
         if (report.excludes(node.node().self())
                 && report.commit().atLeastAsUpToDateAs(driver.configuration())
                 && local.role() != Role.LEADER

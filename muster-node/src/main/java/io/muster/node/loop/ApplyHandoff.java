@@ -31,7 +31,8 @@ final class ApplyHandoff {
     private final GroupContext group;
     private final GroupOutlets outlets;
     private final @Nullable VoidLookahead lookahead;
-    // The tasks that the lookahead has not cleared yet. The Raft replica bounds the entries that are not applied.
+    // The batches of committed entries that {@code lookahead} has not yet cleared for the applier. The Raft replica
+    // limits the unapplied entries, which bounds this queue.
     private final ArrayDeque<ApplyTask.Entries> held = new ArrayDeque<>();
     private long wokenAt = Long.MIN_VALUE;
     // The applier's mailbox if entries were queued without waking the applier; otherwise null.
@@ -54,7 +55,7 @@ final class ApplyHandoff {
         held.add(new ApplyTask.Entries(group.id(), group.state(), entries, waiters));
     }
 
-    /** Queues the restore of a snapshot, which includes all entries that are held. */
+    /** Queues the restore of a snapshot. The snapshot covers all entries that still wait in {@code held}. */
     void restore(SnapshotMark mark) {
         outlets.applier(group.id()).offer(new ApplyTask.Restore(group.id(), group.state(), mark, List.copyOf(held)));
         held.clear();

@@ -17,7 +17,7 @@ public final class ApplyLag {
 
     private static final long IN_CONTACT = Long.MIN_VALUE;
 
-    // Unapplied commits, oldest first. They remain valid when the leader changes.
+    // The ranges of committed but unapplied entries, oldest first. They remain valid when the leader changes.
     private final Deque<Missing> missing = new ArrayDeque<>();
     private boolean caughtUp;
     // The tick up to which messages from the leader are considered stale, after a process pause or a loss of quorum.

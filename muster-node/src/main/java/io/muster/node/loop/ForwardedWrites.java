@@ -9,7 +9,10 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Refusal;
 import io.muster.wire.Call;
 
-/** Passes the writes and membership changes that peers forward to the leader's batch, or refuses them. */
+/**
+ * Adds the writes that peers forward to the leader's batch of proposals, or refuses them. Forwarded membership changes
+ * go to the {@code MembershipCoordinator}.
+ */
 @ConfinedTo("loop")
 record ForwardedWrites(
         LeadershipTracker leadership,

@@ -72,7 +72,7 @@ public record GroupContext(
         return isService() ? serviceTime.atLeast(millis) : millis;
     }
 
-    /** Lets the time of the services follow that of this group's log. */
+    /** Reports this group's log time to the shared {@code ServiceTime}, if the group belongs to a Muster service. */
     void followLogTime() {
         if (isService()) {
             serviceTime.follow(state.state().logMillis());

@@ -103,7 +103,7 @@ public final class GroupDriver {
                 proposals::batched,
                 groupContext.seed());
         if (GroupIds.isShard(groupContext.name())) {
-            // The leaders of shards are spread by weight.
+            // Shards ignore leadership priority, because their leaders are spread by weight.
             coordinator.ignorePriority();
         }
         this.stateTraffic =
@@ -185,7 +185,7 @@ public final class GroupDriver {
         return voids;
     }
 
-    /** Tells the peers of a change in this node's standing, and acts on it. */
+    /** Tells the peers if this node's standing has changed, and gives up leadership if the standing requires it. */
     public void checkStanding() {
         groupContext.followLogTime();
         stateTraffic.checkStanding();
@@ -287,7 +287,7 @@ public final class GroupDriver {
     }
 
     void received(Message message) {
-        // A stopping node has just transferred leadership, and would refuse all writes.
+        // Ignores TimeoutNow while stopping: this node has just given up leadership, and would refuse all writes.
         boolean late =
                 message instanceof Message.TimeoutNow && groupContext.node().stopping();
         if (!late && fence.accepts(message)) {
@@ -343,7 +343,7 @@ public final class GroupDriver {
             case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader, fetched.entries));
             case LoopEvent.SnapshotTaken taken -> step(new Input.SnapshotTaken(taken.mark, taken.retain));
             case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
-            // A leader announces its commit index at each tick, also at a repeated one.
+            // A tick makes a leader announce its commit index, even if the tick number has not advanced.
             case LoopEvent.CommitAwaited awaited -> step(new Input.Tick(outlets.tick()));
             case LoopEvent.ToPeer message -> stateTraffic.sendCheck(message);
             case LoopEvent.Applied applied -> {
@@ -394,8 +394,8 @@ public final class GroupDriver {
             proposals.flush(replica.isSyncing(), outlets.tick());
             voids.onAppended();
             reads.sendRequests(now);
-            // Published before any message is sent: lease reads must see every announced commit, and must stop before a
-            // vote or a transfer is sent.
+            // Publishes the lease before any message is sent: lease reads must see every announced commit, and must
+            // stop before a vote or a leadership transfer is sent.
             readLeases.hold(replica.lease(), groupContext.config().timing().leaseTicks(), timeOf);
             List<Effect> asked = effects.take();
             for (int i = 0; i < asked.size(); i++) {

@@ -32,7 +32,8 @@ public record LeaderReport(long leader, EntryId commit, Membership members, bool
                 leading.membership(),
                 leading.membershipIndex() <= leading.commit()
                         && !leading.membership().electorate().joint()
-                        // Until its next heartbeat, the leader would refill the log of a removed node that drops it.
+                        // A removal is not settled while the leader still lists the node as a peer. Until its next
+                        // heartbeat, the leader would refill the log that the removed node has dropped.
                         && leading.peers().stream()
                                 .allMatch(peer -> leading.membership().member(peer.peer()) != null));
     }

@@ -91,7 +91,7 @@ final class LeadershipTracker {
 
     void onCommit(long commit) {
         commits.committed(commit);
-        // A witness leads only until it can transfer leadership to a node with state.
+        // A witness publishes no LeadershipAcquired: it leads only until a node with state can take over.
         if (ledTerm != 0
                 && !acquired
                 && ledFrom != 0

@@ -17,7 +17,7 @@ public record LoopInbox(WakeSignal wakeSignal, Mailbox<LoopEvent> events, Mailbo
     private static final int EVENTS = 1 << 20;
     private static final int RUNS = 64;
 
-    /** Returns empty queues for a node that admits a number of concurrent calls. */
+    /** Returns empty queues, sized for a node that admits up to {@code calls} concurrent calls. */
     public static LoopInbox forCalls(int calls) {
         WakeSignal wakeSignal = new WakeSignal();
         return new LoopInbox(

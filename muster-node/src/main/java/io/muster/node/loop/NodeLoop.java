@@ -200,13 +200,13 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         if (!writeBatch.isEmpty()) {
             List<Write> full = writeBatch;
             writeBatch = new ArrayList<>();
-            // Sends before the local write, because replication to a follower takes longer.
+            // Flushes the messages before the local log write starts, because replication to a follower takes longer.
             transport.flush();
             if (!workers.log.offer(new LogTask.Batch(full))) {
                 halt("the log thread takes no more writes");
             }
         }
-        // The following poll finds any work that has arrived meanwhile.
+        // Always reports no work. The transport poll in idle() finds any work that has arrived meanwhile.
         return 0;
     }
 
@@ -223,7 +223,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             if (supervisor.mayProcessMessages(arrival.peer())) {
                 handle(arrival);
             } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.RaftMessage)) {
-                // Messages may be dropped at the limit, but connection events must be kept.
+                // Raft messages are dropped once HELD_MAX arrivals are waiting. All other arrivals must be kept.
                 held.add(arrival);
             }
         }

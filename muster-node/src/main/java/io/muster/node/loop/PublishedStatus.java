@@ -23,7 +23,7 @@ public record PublishedStatus(
         int proposals,
         long quorumContact,
         @Nullable LeaderReport remote) {
-    /** Returns the group's members, as this node's log or else the group's leader names them. */
+    /** Returns the group's members: from this node's log if it serves the group, otherwise from the leader's report. */
     public Membership members() {
         return remote == null ? status.membership() : remote.members();
     }

@@ -49,7 +49,10 @@ public final class ReplicaPlacement {
         this.coordinator = coordinator;
     }
 
-    /** Applies the configuration: a client holds no replica, and a placed shard has replicas on selected nodes only. */
+    /**
+     * Sets the initial placement from the node's configuration: a client holds no replica, and a placed shard has
+     * replicas on selected nodes only.
+     */
     void start() {
         MusterConfig config = group.node().config();
         if (config.client() || (group.id() > 0 && GroupIds.isPlaced(group.name(), config))) {
@@ -107,7 +110,8 @@ public final class ReplicaPlacement {
         if (floor >= 0 && !replica.configuration().equals(checked)) {
             checked = replica.configuration();
             Membership.Member member = replica.members().member(self);
-            // Until its removal is committed, the others may need this node's vote.
+            // Falls back to the committed configuration: until its removal is committed, this node's vote may be
+            // needed.
             member = member == null ? replica.status().committed().member(self) : member;
             long data = group.node().peerAdmission().peerRegistry().directoryId(self);
             trusted = checked.index() > floor

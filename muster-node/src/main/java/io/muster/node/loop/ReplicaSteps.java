@@ -88,7 +88,8 @@ final class ReplicaSteps {
         if (frozen) {
             return;
         }
-        // The first step must be a tick, which reconciles the log with the snapshot.
+        // Reports no identity change before the first step. That step must be a tick, which reconciles the log with the
+        // snapshot.
         Input identityChange = begun ? fence.takeDisowned() : null;
         begun = true;
         if (identityChange != null) {

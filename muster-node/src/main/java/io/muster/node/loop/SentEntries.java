@@ -15,12 +15,12 @@ import java.lang.System.Logger.Level;
 import java.util.Arrays;
 
 /**
- * How far the leaders of a group have sent the log to each member. A member cannot have answered a write that it was
- * never sent.
+ * Records how far the leaders of a group have sent the log to each member. A member cannot have answered a write that
+ * it was never sent.
  *
- * <p>A leader knows its own term. If the next leader follows at once, and entries are still to be applied, it passes
- * on what it knows. That message is a reply with {@link #TOKEN}: the last and the first term that it covers, and pairs
- * of a member's key and an index.
+ * <p>A leader records only what it sends in its own term. If the next term has another leader and some sent entries are
+ * still unapplied, the old leader sends its records to the new one. That message is a reply with {@link #TOKEN}. It
+ * holds the last and the first term covered, followed by pairs of a member's key and an index.
  */
 @ConfinedTo("loop")
 final class SentEntries {
@@ -30,10 +30,10 @@ final class SentEntries {
     private final boolean enabled;
     private final long silenceMax;
 
-    // The terms that the table covers. This node has led the last, unless that is 0.
+    // The range of terms that {@code sent} covers. This node led {@code lastTerm}, unless that is 0.
     private long firstTerm;
     private long lastTerm;
-    // Pairs of a member's key and the last index sent to it. Every message passes here, so nothing is boxed.
+    // Pairs of a member's key and the last index sent to it. An array avoids boxing for each message.
     private long[] sent = {};
 
     SentEntries(GroupContext group) {
@@ -47,7 +47,8 @@ final class SentEntries {
         if (enabled
                 && message instanceof Message.Append append
                 && !append.entries().isEmpty()) {
-            // A connection can outlast its peer. Entries sent into it would make a dead member look informed.
+            // Drops entries for a silent peer, whose connection may have outlived it. Recording them would make a dead
+            // member appear to have received them.
             if (group.node().silenceNanos(append.to())
                     >= silenceMax + group.node().toleranceNanos()) {
                 return false;
@@ -83,13 +84,16 @@ final class SentEntries {
         return sent.length - 1;
     }
 
-    /** Returns whether no leader up to the current term has sent a write to a member, or from it. */
+    /**
+     * Returns whether it is certain that a member has never had a write: no leader up to the current term has sent the
+     * write to the member, and the member has not sent it as leader.
+     */
     boolean isUninformed(long member, EntryId write, long currentTerm) {
         int slot = slotOf(member);
         return enabled && lastTerm == currentTerm && firstTerm <= write.term() && sent[slot] < write.index();
     }
 
-    /** Follows the changes of the leader. */
+    /** Starts new records if this node has become leader, or sends its records to the leader of the next term. */
     void onAnnounce(Effect.Announce next) {
         if (enabled && next.leader() == group.node().self()) {
             enter(next.term());
@@ -114,7 +118,7 @@ final class SentEntries {
         return false;
     }
 
-    /** Adds what the previous leader knows. */
+    /** Merges the records that the previous leader has sent into those of this node. */
     void onHandedOver(Payload message) {
         try {
             Unpacker in = new Unpacker(message.toArray());

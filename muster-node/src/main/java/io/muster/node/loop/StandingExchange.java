@@ -17,11 +17,11 @@ import java.lang.System.Logger.Level;
 import java.util.function.Supplier;
 
 /**
- * Tells the members and clients of one group this node's {@link ReplicaStanding}, and records theirs. A leader that
- * does not serve hands over to a member that does.
+ * Sends this node's {@link ReplicaStanding} to the members and clients of one group, and records their standings. A
+ * leader that does not serve the group transfers leadership to a member that does.
  *
- * <p>The message is a reply with {@link #TOKEN}, which earlier versions ignore. It holds the names of the kind and
- * of the verdict. A healthy group sends none.
+ * <p>The message is a reply with {@link #TOKEN}, which earlier versions ignore. It holds the names of the standing's
+ * kind and verdict. A healthy group sends no such messages.
  */
 @ConfinedTo("loop")
 final class StandingExchange {
@@ -44,7 +44,7 @@ final class StandingExchange {
                 key -> group.state().peers().of(key, group.environment().nanoTime()));
     }
 
-    /** Sends this node's standing if that is due. */
+    /** Sends this node's standing if it has changed or must be repeated, and gives up leadership if necessary. */
     void check() {
         long now = group.environment().nanoTime();
         followCommit(now);
@@ -69,7 +69,8 @@ final class StandingExchange {
     }
 
     /**
-     * Members that wait for a disputed snapshot answer the leader, so only the commit index shows that they are missed.
+     * Records whether the commit index has stalled. Members that wait for a disputed snapshot still answer the leader,
+     * so only a stalled commit index shows that the group needs them.
      */
     private void followCommit(long now) {
         Status seen = status.get();
@@ -119,7 +120,7 @@ final class StandingExchange {
     }
 
     private void maybeHandOver(ReplicaStanding own) {
-        // A switch changes who serves, and a transfer would only lengthen its pause.
+        // Keeps leadership during a release switch, which changes who serves. A transfer would lengthen its pause.
         boolean switches = group.state() instanceof ReleasedState released && released.isSwitching();
         if (own.kind() == ReplicaStanding.Kind.SLOW && !switches) {
             placement.yieldTo(status.get(), ReplicaStanding::leadsWell);
@@ -127,11 +128,12 @@ final class StandingExchange {
         if (!own.yieldsLeadership() || (!switches && placement.yieldTo(status.get(), ReplicaStanding::serves))) {
             return;
         }
-        // Only a leader at a failed write can excuse the members that were never sent it.
+        // Tries a member that has stopped at a failed write. Only such a leader can void the write without the promises
+        // of the members that were never sent it.
         boolean handled = (own.isStandby() || own.differs())
                 && placement.yieldTo(status.get(), each -> each.kind() == ReplicaStanding.Kind.STOPPED);
         if (!handled && own.verdict() == ReplicaStanding.Verdict.REJECTED) {
-            // A lagging member needs a leader whose snapshot it may take.
+            // This node's state was rejected, and a lagging member needs a leader whose snapshot may be copied.
             placement.yieldTo(status.get(), each -> each.givesSnapshot() && each.kind() != ReplicaStanding.Kind.SAVING);
         }
     }

@@ -41,7 +41,7 @@ final class StateTraffic {
                 build == null ? null : new MemberSchemas(group.id(), group.node(), this::members, build.commands());
     }
 
-    /** Creates the check of writes against the builds of the members. */
+    /** Creates the component that checks whether the builds of all members can apply a write. */
     CommandCompatibility compatibility() {
         return group.compatibility(this::members, () -> status.get().term(), schemas);
     }
@@ -58,12 +58,13 @@ final class StateTraffic {
         if (reply.token() == PeerMessage.TOKEN) {
             onCheck(peer, reply.payload());
             if (schemas != null) {
-                // Followers of a group that was created after they had connected have not exchanged schemas.
+                // Sends the schema too: followers that connected before the group was created have not exchanged
+                // schemas.
                 schemas.tell(peer);
             }
         } else if (reply.token() == MemberSchemas.TOKEN && schemas != null) {
             schemas.onSchema(peer, reply.payload());
-            // The releases that send no schema cannot restore subclasses either.
+            // A peer that sends a schema can also restore subclasses from snapshots. Older releases can do neither.
             markCurrent(peer);
         } else if (reply.token() == StandingExchange.TOKEN) {
             standings.onReport(peer, reply.payload());

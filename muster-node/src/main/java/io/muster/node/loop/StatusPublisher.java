@@ -79,7 +79,8 @@ final class StatusPublisher {
             group.node().membersChanged();
             group.node().peerAdmission().joinRequests().dropRemovedMembers(before, status.membership());
         }
-        // The last contact of a quiescent group lies in the future. Once the group wakes, contact lasted until now.
+        // Caps the previous contact at the current tick. A quiescent group records a contact time in the future, which
+        // no longer holds once the group wakes.
         long contact = Math.max(Math.min(published.quorumContact(), tick), status.quorumContact());
         contact = remote == null ? contact : Math.max(contact, remote.quorumContact());
         published =

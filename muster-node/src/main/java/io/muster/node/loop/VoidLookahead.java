@@ -11,11 +11,11 @@ import io.muster.raft.Write;
 import java.util.List;
 
 /**
- * Keeps a replica that was absent from running a write which the group has voided meanwhile.
+ * Keeps a replica that was absent from applying a write that the group has voided meanwhile.
  *
- * <p>It tells the gate of each entry that voids a write when that entry reaches the log. It holds committed entries
- * back until the log has caught up with what the leader had then committed, and with that leader's term. A later entry
- * can void a write only with this replica's promise, or by an operator's command.
+ * <p>This class notifies the {@code ApplyGate} as soon as an entry that voids a write reaches the local log. It also
+ * holds committed entries back until the log has reached the commit index and the term that the leader had when they
+ * were first seen. Any later entry can void a write only with this replica's promise, or by an operator's command.
  */
 @ConfinedTo("loop")
 final class VoidLookahead {
@@ -24,7 +24,7 @@ final class VoidLookahead {
 
     // The entries up to this index may be applied.
     private long cleared;
-    // The commit index that is cleared next, and the index and term that the log must reach first.
+    // {@code cleared} advances to {@code waiting} once the log reaches {@code neededIndex} and {@code neededTerm}.
     private long waiting;
     private long neededIndex;
     private long neededTerm;

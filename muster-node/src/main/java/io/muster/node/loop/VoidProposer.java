@@ -10,13 +10,14 @@ import io.muster.raft.Status;
 import java.util.List;
 
 /**
- * Appends the entries that void writes, while this node leads. It needs no applier, so any leader can void.
+ * Appends the entries that void writes, while this node leads. It does not use the applier, so any leader can void a
+ * write.
  *
- * <p>The log must get no second entry for one write. The leader therefore accepts a proposal only from a replica that
- * has read all that earlier leaders can have committed, and all that this one has proposed.
+ * <p>The log must not get two such entries for one write. The leader therefore accepts a proposal only from a replica
+ * that has read every entry that earlier leaders may have committed, and every entry that this class has proposed.
  *
- * <p>A member that was never sent the write need not promise. The leader sends it nothing more until the entry that
- * voids the write is committed.
+ * <p>The members must promise not to apply the write, except those that were never sent it. The leader sends those
+ * members nothing more until the entry that voids the write is committed.
  */
 @ConfinedTo("loop")
 public final class VoidProposer {
@@ -57,21 +58,25 @@ public final class VoidProposer {
         }
     }
 
-    /** Returns whether a message may go out, and records the entries in it. */
+    /** Returns whether a Raft message may be sent, and if so records its entries in {@code SentEntries}. */
     boolean passes(Message message) {
         enter(message.term());
         return (withheld.isEmpty() || !withheld.contains(message.to())) && sent.record(message);
     }
 
-    /** Returns whether this node is certain that a member has never had a write. */
+    /** Returns whether this node is the leader and is certain that a member has never received the given write. */
     public boolean isUninformed(long member, EntryId write) {
         Status status = driver.status();
         return status.role() == Role.LEADER && member != self && sent.isUninformed(member, write, status.term());
     }
 
-    /** Appends the entry of a proposal, or drops it. The proposer repeats it until the log shows the write voided. */
+    /**
+     * Appends the entry that voids a write, or drops the proposal if it cannot be accepted now. The proposer repeats
+     * the proposal until the log shows that the write is voided.
+     */
     public void propose(Proposal proposal) {
-        // Nodes may know a configuration before the write by different indexes, those of their snapshots.
+        // Accepts any configuration index up to the write's. Nodes may know the same earlier configuration by different
+        // indexes, namely those of their snapshots.
         long surveyed = Math.max(proposal.configuration, proposal.write.index());
         Status status = driver.status();
 
@@ -87,7 +92,10 @@ public final class VoidProposer {
         }
     }
 
-    /** Follows the last proposal into the log, and to its commit. Called after the waiting writes were appended. */
+    /**
+     * Records the log index of the last proposal once it is appended, and resumes sending to the excused members once
+     * it is committed. Called after the waiting writes have been appended.
+     */
     void onAppended() {
         if (proposedUpTo == UNKNOWN && !driver.hasUnappendedProposals()) {
             proposedUpTo = driver.status().last();

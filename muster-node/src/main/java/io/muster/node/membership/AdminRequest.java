@@ -144,7 +144,7 @@ public record AdminRequest(List<MemberChange> changes, long leader) {
         if (voters.stream().allMatch(MemberInfo::witness)) {
             throw new IllegalArgumentException("no voter with a state would be left");
         }
-        // A member's witness flag is known only once its address is known.
+        // A voter without an address may be a witness, because the flag is learned together with the address.
         if (voters.stream().allMatch(voter -> voter.witness() || voter.address().isEmpty())) {
             throw new IllegalArgumentException("it is not known yet whether a voter with a state would be left: "
                     + ids(voters)

@@ -145,10 +145,12 @@ final class Autopilot {
             // A connection of the previous incarnation may linger after its machine has crashed.
             HandshakeInfo last = node.peerAdmission().peerRegistry().of(member.key());
             boolean former = last != null && last.directoryId() != shown;
-            // That incarnation ended before the log recorded the next, so any later message is from a newer one.
+            // The previous incarnation ended before the log recorded the next one, so any message since comparedSince
+            // comes from a newer incarnation.
             boolean alive = node.silenceNanos(member.key()) <= now - comparedSince;
             if (asks || former || !node.responsive(member.key())) {
-                // The member may have lost this directory too; its next one is rejected until the log records it.
+                // Checks again later. The member may have lost this directory too, and its next directory is rejected
+                // until the log records it.
                 pending = true;
             } else if (alive) {
                 boolean witness = node.peerAdmission().peerRegistry().witness(member.key(), logged);
@@ -237,7 +239,7 @@ final class Autopilot {
         keepsMembers = true;
     }
 
-    /** Follows the members while this node does not lead. */
+    /** Tracks which members are disconnected while this node is not the leader. */
     void observe(Status seen, long now) {
         dead.observe(seen, now);
     }

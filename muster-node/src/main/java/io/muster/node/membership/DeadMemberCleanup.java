@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Finds members that have been disconnected for longer than {@code muster.autopilot.dead-after}.
  *
  * <p>A voter is removed only if enough voters remain. Followers measure the time too, so that a new leader does not
- * start it again.
+ * have to restart the measurement.
  */
 @ConfinedTo("loop")
 final class DeadMemberCleanup {
@@ -64,7 +64,10 @@ final class DeadMemberCleanup {
                 && (member.standing() == Standing.VOTER || MemberInfo.of(member).awaitsPromotion());
     }
 
-    /** Records which members are disconnected. A node that has long known no leader may be the one that is cut off. */
+    /**
+     * Records since when each member has been disconnected. Discards these times if this node has known no leader for
+     * long, because this node may be the one that is cut off.
+     */
     void observe(Status seen, long now) {
         if (rules.deadAfter().isZero()) {
             return;

@@ -27,7 +27,7 @@ public final class IdentityFence {
     private final PeerAdmission admission;
     private final Supplier<Membership> newest;
     private final BooleanSupplier logComplete;
-    // The configuration for which mismatched was last computed.
+    // The configuration for which {@code mismatched} was last computed.
     private Membership known = Membership.NONE;
     private long peerVersion = -1;
     private Set<Long> mismatched = Set.of();
@@ -141,7 +141,7 @@ public final class IdentityFence {
         }
         Membership now = newest.get();
         long latest = admission.peerVersion();
-        // The comparison is cheap, because it is almost always the same instance.
+        // Comparing the configurations is cheap, because they are almost always the same instance.
         if (latest != peerVersion || !Objects.equals(now, known)) {
             mismatched = mismatched(now);
             known = now;

@@ -16,10 +16,12 @@ import java.util.function.LongPredicate;
 /**
  * Spreads the leaders of many groups evenly over the nodes.
  *
- * <p>Once per election timeout each node counts the leaders of its groups. If it leads clearly more than an eligible
- * peer at {@value #CHECKS} checks in a row, it transfers groups until it is at the mean. Small differences are left
- * alone, so that a transfer by an operator lasts. A peer that gives up all its groups while it stays reachable has been
- * drained; it gets none until it has been away or leads a group again.
+ * <p>Once per election timeout, each node counts how many groups every node leads. If it leads clearly more than an
+ * eligible peer at {@value #CHECKS} checks in a row, it transfers leaderships until its count is the mean. Small
+ * differences are left alone, so that a transfer by an operator lasts.
+ *
+ * <p>A peer that gives up all its leaderships while it stays reachable counts as drained. It receives none until it has
+ * been unreachable or leads a group again.
  */
 @ConfinedTo("loop")
 public final class LeaderBalancer {
@@ -86,7 +88,7 @@ public final class LeaderBalancer {
         led.keySet().stream().filter(node -> node != 0 && node != self).forEach(leaders::add);
         int own = led.getOrDefault(self, 0);
         if (own <= TOLERANCE || led.getOrDefault(0L, 0) > TOLERANCE + groups.size() / 100) {
-            // Elections are still deciding the counts.
+            // This node leads too few groups to give any away, or elections are still deciding the counts.
             uneven = 0;
             return;
         }
@@ -103,7 +105,7 @@ public final class LeaderBalancer {
     }
 
     private void transfer(Collection<? extends Movable> groups, Map<Long, Integer> peers, int own, int mean) {
-        // Other nodes may give to the same peer at the same time, so each moves only half of its excess.
+        // Moves only half of the excess, because other nodes may transfer to the same peer at the same time.
         int left = Math.min(TRANSFERS_MAX, (own - mean + 1) / 2);
         for (Movable group : groups) {
             if (left <= 0) {

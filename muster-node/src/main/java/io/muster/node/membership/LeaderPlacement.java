@@ -74,7 +74,7 @@ public final class LeaderPlacement {
         return standings.apply(peer).leadsWell();
     }
 
-    /** Follows every change in the status of the replica. */
+    /** Passes the replica's status to the slow-disk detector. Called whenever the status changes. */
     public void observe(Status seen, long now) {
         slowDisk.observe(seen, now);
     }
@@ -85,7 +85,8 @@ public final class LeaderPlacement {
     }
 
     /**
-     * Starts a transfer to a voter of a given standing, if this node leads. Returns false if there is no such voter.
+     * Starts a leadership transfer to a voter whose standing matches {@code wanted}. Returns false if there is no such
+     * voter. Does nothing and returns true if this node does not lead or a transfer is in progress.
      */
     public boolean yieldTo(Status seen, Predicate<ReplicaStanding> wanted) {
         if (!leads || seen.successor() != 0) {
@@ -98,7 +99,9 @@ public final class LeaderPlacement {
         return target.isPresent();
     }
 
-    /** Records that a peer does not lead because of a snapshot, which must not delay the return of its leadership. */
+    /**
+     * Records that a peer gives up leadership to write a snapshot. This must not delay the transfer back to that peer.
+     */
     public void onSnapshotTurn(long peer) {
         priority.excuse(peers().eagerness(peer));
     }
@@ -154,7 +157,7 @@ public final class LeaderPlacement {
             holdNanos = rotatedTo == 0 ? election.toNanos() : Math.min(2 * holdNanos, HOLD_NANOS_MAX);
             rotateAt = now + holdNanos;
             rotatedTo = next;
-            // A slow disk is better than a full one.
+            // Bypasses the check in transfer() that refuses a slow voter: a slow disk is better than a full one.
             if (standings.apply(next).kind() == ReplicaStanding.Kind.SLOW) {
                 submit(next, refusal -> {});
             } else {
@@ -168,7 +171,7 @@ public final class LeaderPlacement {
      * stuck, or if it is a witness, which votes but keeps no application state. Called on every tick.
      */
     boolean isUnfit(Status seen, long now) {
-        // After a whole election timeout a leader that cannot write steps down without a successor.
+        // Acts after half an election timeout. After a whole one, the leader would step down without a successor.
         boolean hangs = stallDetector.lasts(seen, now) > election.toNanos() / 2 + 2 * node.toleranceNanos();
         return hangs || node.config().membership().witness();
     }
@@ -249,7 +252,8 @@ public final class LeaderPlacement {
 
     private Optional<Long> best(Status seen, Stream<Status.PeerStatus> candidates) {
         VoterSet voters = seen.membership().electorate().voters();
-        // A voter that is about to lose its vote may be the only one that holds the log.
+        // Includes voters that are about to lose their vote, because one of them may be the only one that has caught
+        // up.
         return candidates
                 .max(Comparator.comparing((Status.PeerStatus peer) -> Autopilot.holdsLog(seen, peer))
                         .thenComparing(peer -> node.responsive(peer.peer()))

@@ -72,7 +72,10 @@ final class LeaderPriority {
         return preferred;
     }
 
-    /** Resets the wait if a voter of a higher priority has given up its leadership on purpose. */
+    /**
+     * Resets the wait before a transfer if {@code theirs}, the priority of a voter that has given up leadership on
+     * purpose, is higher than this node's.
+     */
     void excuse(int theirs) {
         if (theirs > own) {
             needed = CHECKS;

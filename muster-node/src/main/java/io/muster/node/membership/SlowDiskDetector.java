@@ -6,19 +6,22 @@ import java.time.Duration;
 import java.util.function.LongPredicate;
 
 /**
- * Finds out whether a leader stores entries much later than a follower does. It applies no entry before it has stored
- * it, so every write then waits for its disk. It times one entry at a time.
+ * Detects whether a leader stores entries much later than a follower does. A leader applies an entry only after storing
+ * it, so a slow disk on the leader delays every write. The detector times one entry at a time.
  */
 @ConfinedTo("loop")
 final class SlowDiskDetector {
     private static final long SLOW_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** An entry may have to wait for one sync before its own, so equal disks can differ by a factor of two. */
+    /**
+     * The factor by which the leader must be slower than a follower to count as slow. An entry may have to wait for one
+     * sync before its own, so equal disks can differ by a factor of two.
+     */
     private static final int RATIO = 4;
 
     private static final int SAMPLES = 3;
 
-    /** An idle group tells nothing about the disk. */
+    /** How long a disk counts as slow without a new sample. An idle group provides no samples. */
     private static final long VALID_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final LongPredicate mayLead;
@@ -30,12 +33,12 @@ final class SlowDiskDetector {
     private int slowSamples;
     private long sampledAt;
 
-    /** Creates a detector that compares only with the voters that could take over. */
+    /** Creates a detector that compares this node only with the voters that {@code mayLead} accepts. */
     SlowDiskDetector(LongPredicate mayLead) {
         this.mayLead = mayLead;
     }
 
-    /** Follows the status of the replica. */
+    /** Starts or finishes the timing of an entry, according to the replica's current status. */
     void observe(Status seen, long now) {
         if (timed == 0 && seen.last() > Math.max(last, seen.durable())) {
             timed = seen.last();
@@ -68,14 +71,17 @@ final class SlowDiskDetector {
         return false;
     }
 
-    /** A follower has no peer to compare with, so it stays slow until its disk is fast again. */
+    /**
+     * Records the time that this node took to store an entry. A follower has no peer to compare with, so it counts as
+     * slow until its disk is fast again.
+     */
     private void judge(long ownNanos, long now) {
         boolean outrun = peerNanos >= 0 && ownNanos >= RATIO * peerNanos;
         slowSamples = ownNanos >= SLOW_NANOS && (outrun || isSlow(now)) ? Math.min(SAMPLES, slowSamples + 1) : 0;
         sampledAt = now;
     }
 
-    /** Returns whether this node should not lead. */
+    /** Returns whether recent samples show a slow disk, so that this node should not lead. */
     boolean isSlow(long now) {
         return slowSamples == SAMPLES && now - sampledAt < VALID_NANOS;
     }

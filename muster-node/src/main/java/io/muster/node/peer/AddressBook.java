@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the network address of each member.
  *
- * <p>Only the log decides who is a member. A configured or probed address outranks the one in the log, which may be
- * old. An address without a node id is probed, and probed again when its node becomes unreachable.
+ * <p>Only the log decides who is a member. A configured or probed address takes precedence over the one in the log,
+ * which may be old. An address without a node id is probed with a short connection to learn the id, and probed again
+ * when its node becomes unreachable.
  *
  * <p>The event loop writes the state; any thread may read it.
  */
@@ -103,7 +104,10 @@ public final class AddressBook {
                 && !moved.containsValue(address));
     }
 
-    /** Probes the new address of a member. One with a higher key cannot connect by itself. */
+    /**
+     * Schedules a probe of a member's new address. A member whose node key is higher than this node's does not open the
+     * connection itself.
+     */
     public void onMoved(long key, String advertised) {
         PeerAddress address = PeerAddress.parse("", advertised);
         if (address != null) {

@@ -53,7 +53,8 @@ enum AdmissionDecision {
         if (replaced && !quarantined && durable && isForeign(theirs, own, logs)) {
             return OTHER_CLUSTER;
         }
-        // Nodes without storage lose everything at each restart. With no leader left to readmit them, they start over.
+        // Accepts the new directory if no leader is left to readmit the peer. Nodes without storage lose everything at
+        // each restart, so they start over.
         boolean volatileRestart = now.starts() == 0 && !durable && logs.leaderless();
         if (!(replaced || quarantined) || logs.confirmsDirectory(key, now.directoryId()) || volatileRestart) {
             return RECORD;

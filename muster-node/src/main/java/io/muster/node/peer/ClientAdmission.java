@@ -65,7 +65,7 @@ public final class ClientAdmission implements HandshakePolicy {
         return probePause;
     }
 
-    /** Records why a node that has answered a probe will not be called. */
+    /** Records a refusal if the node that has answered a probe accepts no clients. */
     public void onIdentified(PeerAddress address, Hello who) {
         if (!who.info().knowsPeer()) {
             onRefusal(

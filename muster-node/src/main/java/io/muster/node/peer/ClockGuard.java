@@ -120,7 +120,7 @@ public final class ClockGuard implements InstantSource {
         if (!call.response()) {
             var unused = sender.test(peer, new DirectCall.Clock(call.token(), true, reported()));
         } else if (roundTrip >= 0 && roundTrip <= Math.max(UPDATE_MILLIS, maxSkew / 3)) {
-            // A response that waited out a pause would make the peer's clock look slow.
+            // Ignores a late response, such as one delayed by a pause, which would make the peer's clock look slow.
             note(peer, call.millis());
         }
     }

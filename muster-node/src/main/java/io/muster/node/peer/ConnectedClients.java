@@ -39,7 +39,9 @@ public final class ConnectedClients {
         return List.copyOf(keys);
     }
 
-    /** Returns all clients, or only those that have connected since the last call. */
+    /**
+     * Returns the keys of all clients if {@code all} is true, otherwise of those that connected since the last call.
+     */
     public List<Long> take(boolean all) {
         List<Long> taken = new ArrayList<>(all ? keys : arrivals);
         arrivals.clear();

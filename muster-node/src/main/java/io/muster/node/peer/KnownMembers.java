@@ -40,7 +40,8 @@ public final class KnownMembers {
             for (Membership.Member member : group.members()) {
                 MemberInfo profile = MemberInfo.of(member);
                 MemberInfo other = found.get(member.key());
-                // Groups change one at a time, and an entry with an address is newer than one without.
+                // Groups are reconfigured one at a time, so they may differ. Details with an address are the newer
+                // ones.
                 if (other == null || other.address().isEmpty()) {
                     found.put(member.key(), profile);
                 }

@@ -95,12 +95,12 @@ public final class LocalIdentity {
      */
     void onOtherDirectory(String text, long peer, LoggedMembership logs) {
         NodeMetadata own = metadata.current();
-        // The log of a removed member is stale.
+        // Ignores a report from a removed member, whose log is stale.
         if (peer != 0 && logs.hasLeft(peer, self, own)) {
             return;
         }
-        // The peer has not yet seen the entry that admitted this directory. After a restart this node may not know that
-        // the entry is committed, and a promotion that needs its vote may be under way.
+        // Ignores the report, because the peer has not yet seen the entry that admitted this directory. After a restart
+        // this node may not know that the entry is committed, and a promotion that needs its vote may be under way.
         if (!own.quarantined()
                 && !logs.confirmsDirectory(self, own.directoryId())
                 && logs.admittedAsLearner(self, own.directoryId())) {
@@ -119,7 +119,7 @@ public final class LocalIdentity {
             quarantine(text);
             return;
         }
-        // Under the old id no member could tell this directory from the lost one.
+        // Gives the directory a new id. Under the old id, no member could tell this copy from the lost directory.
         renewed = true;
         rejected(NodeCodes.AWAITING_READMISSION + " " + text);
         NodeMetadata before = metadata.current();

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers from the current logs who the members are and which directory id each one has.
+ * Reads from the groups' current logs who the members are and which data directory id each one has.
  *
  * @param groups supplies the statuses of all groups
  * @param staticGroups supplies the statuses of the static groups that have a replica on every member

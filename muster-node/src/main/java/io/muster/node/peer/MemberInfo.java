@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data about a member that a configuration entry stores beside its key and its vote.
+ * The details that a configuration entry stores about a member, in addition to its node key and whether it votes.
  *
  * <p>The encoding is a MessagePack map of {@code id}, {@code at}, {@code data}, {@code rises} and {@code witness}.
  * Unknown or false values are omitted, and unknown keys are skipped.
  *
  * @param id id of the node
  * @param address {@code host:port} that others dial, empty if not known
- * @param directoryId the member's directory id; 0 accepts the first one that it presented
+ * @param directoryId the id of the member's data directory; if 0, the first id that the member presented is accepted
  * @param awaitsPromotion whether it is to be promoted to voter once it has caught up
  * @param witness whether it keeps the log without the state
  */

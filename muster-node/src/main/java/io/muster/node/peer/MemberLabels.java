@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Holds the current labels of this node and of its peers, and remembers whose have changed. Thread-safe. */
+/** Holds the labels that this node and its peers announce, and tracks which nodes have changed theirs. Thread-safe. */
 public final class MemberLabels {
     private final long self;
     private final Map<Long, Set<String>> labels = new ConcurrentHashMap<>();

@@ -92,7 +92,8 @@ public record NodeMetadata(
             if (now.starts <= starts) {
                 return recorded + ", and this is start " + now.starts;
             }
-            // Older releases do not report earlier incarnations.
+            // Finds no evidence if the list does not reach back far enough. Older releases report no earlier
+            // incarnations.
             long back = now.starts - starts - 1;
             return back >= earlier.size() || earlier.get((int) back) == incarnation
                     ? null
@@ -198,7 +199,7 @@ public record NodeMetadata(
      * @param justStarted whether this node has just started
      */
     boolean isDataLossProven(HandshakeInfo handshake, boolean justStarted) {
-        // A different directory id alone could come from a misconfigured cluster with the same names.
+        // A different directory id alone is no proof: it could come from a misconfigured cluster with the same names.
         return quarantined || handshake.peerDirectoryId() == directoryId || (justStarted && starts == 1);
     }
 

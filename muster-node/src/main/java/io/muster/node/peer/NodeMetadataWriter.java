@@ -21,7 +21,7 @@ public final class NodeMetadataWriter {
     private volatile Consumer<Throwable> onFailure = failure -> {};
     private volatile Version newest;
     private volatile long durable;
-    // Whether the writer is closed. This field and written are guarded by this object's monitor.
+    // Whether the writer is closed. This field and {@code written} are guarded by this object's monitor.
     private boolean closed;
     private CompletableFuture<Boolean> written = CompletableFuture.completedFuture(true);
 
