@@ -13,7 +13,10 @@ public record Enqueued(String key, Outcome outcome) {
         CREATED,
         /** A job with this key and an equal argument exists. */
         EXISTS,
-        /** The job was not enqueued: its key has another argument, or an ended job that the options refuse. */
+        /**
+         * The job was not enqueued. Its key belongs to a job with another argument, or to an ended job that the start
+         * options reject.
+         */
         CONFLICT
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface JobMethod<B, A extends @Nullable Object> extends Serializable {
     /**
-     * Gives the reference its shape.
+     * Defines the signature that the referenced method must have.
      *
      * @param bean the instance
      * @param argument the argument
@@ -29,7 +29,7 @@ public interface JobMethod<B, A extends @Nullable Object> extends Serializable {
     @FunctionalInterface
     interface WithoutArgument<B> extends Serializable {
         /**
-         * Gives the reference its shape.
+         * Defines the signature that the referenced method must have.
          *
          * @param bean the instance
          * @throws Exception whatever the method declares

@@ -60,14 +60,13 @@ public interface Jobs {
     void register(Object instance, String method, JobOptions options);
 
     /**
-     * Like {@link #register(Object, String, JobOptions)}, for a job whose keys stay taken for another time than its
-     * retention.
+     * Like {@link #register(Object, String, JobOptions)}, but also sets how long the key of an ended job stays taken,
+     * independently of the retention.
      *
      * @param instance the object whose method runs
      * @param method the name of the method
      * @param options its name, retention, retries and queue
-     * @param keyWindow the least time for which the key of a job that has ended refuses duplicates: 1 second to 100
-     *     years
+     * @param keyWindow the minimum time for which the key of an ended job refuses duplicates: 1 second to 100 years
      * @throws IllegalArgumentException if the method cannot be a job, or the window is out of range
      */
     default void register(Object instance, String method, JobOptions options, Duration keyWindow) {

@@ -84,7 +84,7 @@ public final class BeanOperations {
         this.local = local;
     }
 
-    /** {@return these operations for the beans of one group, which matters if several groups have one name} */
+    /** {@return these operations for the beans of one group} Use it if several groups have a bean of the same name. */
     public BeanOperations inGroup(String name) {
         return new BeanOperations(endpoints, name, local);
     }

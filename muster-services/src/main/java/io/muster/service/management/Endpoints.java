@@ -33,10 +33,10 @@ import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a request to the first of several nodes that runs and takes it. */
+/** Sends a request to the first of several nodes that is running and accepts it. */
 record Endpoints(HttpClient http, List<URI> addresses, String token, Duration timeout, Consumer<String> warnings)
         implements OperationSender {
-    /** Lets the node report its own timeout, which says more. */
+    /** Added to the HTTP timeout, so that the node can first report its own timeout, which has more detail. */
     private static final Duration MARGIN = Duration.ofSeconds(5);
 
     private static final int BODY_MAX = 64 << 20;
@@ -121,7 +121,10 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         }
     }
 
-    /** Repeats a change on another node only if it has certainly had no effect. */
+    /**
+     * Sends a call, and returns the response's body. A change is repeated on another node only if it has certainly had
+     * no effect.
+     */
     InputStream open(Operation.Call call) {
         String method = call.operation().method();
         List<String> failures = new ArrayList<>();

@@ -101,7 +101,7 @@ public final class ManagementClient implements AutoCloseable {
     }
 
     /**
-     * Sets who hears that an answer is the view of a minority. By default such a warning is logged.
+     * Sets the listener for warnings that an answer comes from a node without a majority. By default they are logged.
      *
      * @param listener receives the message on the calling thread, before the call returns
      */
@@ -136,22 +136,25 @@ public final class ManagementClient implements AutoCloseable {
         }
     }
 
-    /** Moves the leadership of a group, or of the main group for null, to a voter, or to the best one for null. */
+    /**
+     * Moves the leadership of a group to a voter. A null {@code group} means the main group, and a null {@code to} the
+     * best voter.
+     */
     public void transfer(@Nullable String group, @Nullable String to) {
         endpoints.run(Operation.LEADERSHIP_TRANSFER.with(group, to));
     }
 
-    /** Moves all leaderships away from a node at one of the addresses, and sets its shard weight to 0. */
+    /** Moves all leaderships away from a node, and sets its shard weight to 0. This client needs the node's address. */
     public void drain(String node) {
         at(node).run(Operation.DRAIN.with(node));
     }
 
-    /** Sets the shard weight of a node, which must be at one of the addresses, until it restarts. */
+    /** Sets the shard weight of a node until it restarts. This client needs the node's address. */
     public void setWeight(String node, int weight) {
         at(node).run(Operation.SHARDS_WEIGHT.named("node", node, "weight", weight));
     }
 
-    /** Replaces the labels of a node, which must be at one of the addresses, until it restarts. */
+    /** Replaces the labels of a node until it restarts. This client needs the node's address. */
     public void setLabels(String node, Collection<String> labels) {
         at(node).run(Operation.LABELS.named("node", node, "labels", String.join(",", labels)));
     }
@@ -245,7 +248,7 @@ public final class ManagementClient implements AutoCloseable {
         return endpoints.list(ManagementEvent.class, Operation.EVENTS_RECENT.with(after, joined(types)));
     }
 
-    /** An older release refuses the parameter, so it is left out unless it is needed. */
+    /** Joins the event types, or returns null to omit the parameter, which an older release refuses. */
     private static @Nullable String joined(List<String> types) {
         return types.isEmpty() ? null : String.join(",", types);
     }
@@ -285,7 +288,7 @@ public final class ManagementClient implements AutoCloseable {
         }
     }
 
-    /** Returns up to 1,000 held locks whose names follow a name, or the empty string. */
+    /** Returns up to 1,000 held locks whose names follow {@code after}, which is empty for the first page. */
     public List<LockStatus> locks(String after) {
         return endpoints.list(LockStatus.class, Operation.LOCKS.with(after, 1000));
     }
@@ -416,7 +419,7 @@ public final class ManagementClient implements AutoCloseable {
         endpoints.run(Operation.WORKFLOWS_RESUME.with(type, key));
     }
 
-    /** Returns up to 1,000 dead letters that follow a message id, or the empty string. */
+    /** Returns up to 1,000 dead letters that follow the message id {@code after}, which is empty for the first page. */
     public List<StoredMessage> deadLetters(String after) {
         return endpoints.list(StoredMessage.class, Operation.DEAD_LETTERS.named("after", after, "limit", 1000));
     }
@@ -446,7 +449,7 @@ public final class ManagementClient implements AutoCloseable {
         endpoints.run(Operation.DEAD_LETTERS_REQUEUE.with(messageId));
     }
 
-    /** Deletes a stored message if it is in a state. */
+    /** Deletes a stored message if it is in the given state. */
     public void drop(String messageId, StoredMessage.State state) {
         endpoints.run(Operation.DEAD_LETTERS_DROP.with(messageId, state.name()));
     }

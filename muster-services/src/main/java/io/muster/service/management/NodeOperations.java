@@ -22,7 +22,7 @@ public final class NodeOperations {
         this.endpoints = endpoints;
     }
 
-    /** Calls {@link Administration#compact} for a group, or for all with null, and returns each first index. */
+    /** Calls {@link Administration#compact} for a group, or for all with null. Returns each group's first log index. */
     public Map<String, Long> compact(@Nullable String group) {
         return numbers(endpoints.value(Map.class, Operation.LOG_COMPACT.with(group)));
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Shows the releases of the application, and ends the wait of a switch, through the management API. Each call throws
  * {@link ManagementException} if it fails. This class is thread-safe.
  *
- * <p>A group of null stands for the only group in which the call has something to do.
+ * <p>If the group argument is null, a call selects the only group in which it has something to do.
  *
  * @see ManagementClient#releaseOperations
  */
@@ -101,7 +101,7 @@ public final class ReleaseOperations {
         return (waiting.isEmpty() ? named : waiting).getFirst();
     }
 
-    /** The first address may be that of a witness. */
+    /** Returns the endpoint of a node that keeps state. The first address may be that of a witness. */
     private Endpoints holder(Administration.ReleaseStatus status) {
         return find(status, "that keeps state", node -> true);
     }
@@ -128,7 +128,7 @@ public final class ReleaseOperations {
         return endpoints.only(best);
     }
 
-    /** Returns -1 unless one of the nodes answers at the address. */
+    /** Returns the group's snapshot index on the node at an address, or -1 unless one of {@code ids} answers there. */
     private long snapshotIndex(URI address, String group, List<String> ids) {
         try {
             return endpoints.only(address).within(PROBE).value(NodeInfo.class, Operation.NODE.with()).groups().stream()

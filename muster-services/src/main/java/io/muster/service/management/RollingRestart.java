@@ -25,7 +25,10 @@ final class RollingRestart {
     private static final Duration PROBE = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** A failed trial or a waiting switch. The operator can end either while the restart waits. */
+    /**
+     * Matches the error codes of a failed trial and a waiting switch. The operator can end either while the restart
+     * waits.
+     */
     private static final Pattern NEEDS_OPERATOR = Pattern.compile("MUSTER-061[12] ");
 
     private final Endpoints endpoints;
@@ -47,7 +50,8 @@ final class RollingRestart {
                 ready.add(info.nodeId());
             }
         }));
-        // After a failed trial, the cluster can spare only the unready node, so the undo must begin there.
+        // Unready nodes come first. After a failed trial, the cluster can spare only the unready node, so a rollback
+        // must begin there.
         List<String> order = main.members().stream()
                 .map(Member::id)
                 .sorted(Comparator.<String, Boolean>comparing(ready::contains)

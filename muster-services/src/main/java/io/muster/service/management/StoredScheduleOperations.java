@@ -65,7 +65,10 @@ public final class StoredScheduleOperations {
         this.endpoints = endpoints;
     }
 
-    /** Returns up to 1,000 schedules whose names have a prefix and follow a name. Both can be the empty string. */
+    /**
+     * Returns up to {@code limit} (at most 1,000) schedules whose names start with {@code prefix} and follow {@code
+     * after}. Both can be the empty string.
+     */
     public List<StoredScheduleStatus> list(String prefix, String after, int limit) {
         return endpoints.list(StoredScheduleStatus.class, Operation.STORED_SCHEDULES.with(prefix, after, limit));
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @see ManagementClient#workflowOperations
  */
 public final class WorkflowOperations {
-    /** A node renews its allowance of changes within a minute. */
+    /** How long a throttled call is retried. A node's rate limit for changes refills within a minute. */
     private static final int THROTTLED_SECONDS_MAX = 90;
 
     private final Endpoints endpoints;
@@ -85,8 +85,8 @@ public final class WorkflowOperations {
     }
 
     /**
-     * Returns an execution with its data. Values and stack traces are empty for a monitor, and from a node of an older
-     * release. The steps are read after the description, so they may be newer.
+     * Returns an execution with its data. Values and stack traces are empty for a caller with the monitor role, and if
+     * the node runs an older release. The steps are read after the description, so they may be newer.
      */
     public WorkflowDetails details(String type, String key) {
         Map<?, ?> run = endpoints.value(Map.class, Operation.WORKFLOWS_EXECUTION.with(type, key));
@@ -137,7 +137,7 @@ public final class WorkflowOperations {
                 field(signal, "request", Boolean.class, false));
     }
 
-    /** A node of an older release sends fewer fields. */
+    /** Returns a field, or {@code absent} if it is missing. A node of an older release sends fewer fields. */
     private static <T> T field(Map<?, ?> object, String name, Class<T> type, T absent) {
         Object value = object.get(name);
         return value == null ? absent : Json.as(value, type);
@@ -153,7 +153,7 @@ public final class WorkflowOperations {
         return texts;
     }
 
-    /** Returns the published values of an execution by name. They are empty strings for a monitor. */
+    /** Returns the published values of an execution by name. For the monitor role, they are empty strings. */
     public Map<String, String> published(String type, String key) {
         return texts(endpoints.value(Map.class, Operation.WORKFLOWS_PUBLISHED.with(type, key)));
     }
@@ -260,7 +260,10 @@ public final class WorkflowOperations {
         return endpoints.value(Started.class, Operation.WORKFLOWS_START.named(parameters.toArray()));
     }
 
-    /** Leaves out the options that have their defaults, because an older release refuses unknown parameters. */
+    /**
+     * Returns the parameters of a start. It omits options with default values, because an older release refuses unknown
+     * parameters.
+     */
     static List<@Nullable Object> startParameters(@Nullable String input, StartOptions options) {
         String deadline = options.deadline()
                 .map(Instant::toString)

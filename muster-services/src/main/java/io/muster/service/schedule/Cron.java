@@ -107,7 +107,10 @@ final class Cron {
         return Optional.ofNullable(periodic ? inRealTime(from, zone.getRules()) : byWallClock(from, zone));
     }
 
-    /** Searches each span with one offset in turn, so a repeated hour occurs twice and a missing hour never. */
+    /**
+     * Finds the next occurrence of a periodic expression. It searches each span with one UTC offset in turn, so a
+     * repeated hour occurs twice and a missing hour never.
+     */
     private @Nullable Instant inRealTime(Instant start, ZoneRules rules) {
         Instant from = start;
         while (true) {
@@ -124,7 +127,10 @@ final class Cron {
         }
     }
 
-    /** A missing time occurs at the end of the gap, and a repeated time only the first time. */
+    /**
+     * Finds the next occurrence by local time. A time that a clock change skips occurs at the end of the gap, and a
+     * repeated time occurs only the first time.
+     */
     private @Nullable Instant byWallClock(Instant from, ZoneId zone) {
         // Local time is taken a second earlier, so that a search from the end of a gap still sees the gap.
         LocalDateTime found =

@@ -18,9 +18,9 @@ public record NodeShards(String id, String zone, State state, int held, int led)
         DRAINING,
         /** It is unready, or unreachable for less than {@code muster.placement.grace}. It keeps its shards. */
         UNAVAILABLE,
-        /** It has been unreachable for the whole grace, so other nodes get its shards. */
+        /** It has been unreachable for {@code muster.placement.grace}, so other nodes get its shards. */
         DEAD,
-        /** It runs without placement. No shard moves while a member does. */
+        /** It runs without placement. No shard moves while any member is in this state. */
         DISABLED,
         /** It keeps no state, and so takes no shards. */
         WITNESS

@@ -16,6 +16,6 @@ public enum CloseReason {
     NOT_FOUND,
     /** The options of one end exclude the node of the other. */
     NOT_ALLOWED,
-    /** The producer has its greatest number of consumers. */
+    /** The producer already has its maximum number of consumers. */
     NO_CAPACITY
 }

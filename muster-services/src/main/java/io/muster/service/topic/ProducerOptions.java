@@ -56,7 +56,7 @@ public record ProducerOptions(
     }
 
     /**
-     * {@return options that also require a claim in the ticket of a subscriber's node}
+     * {@return options that also require a claim in the ticket (the credential) of a subscriber's node}
      *
      * @param name the name of the claim
      * @param value one of its values
@@ -97,9 +97,9 @@ public record ProducerOptions(
     }
 
     /**
-     * {@return options that tolerate a consumer without progress for another time}
+     * {@return options with another limit on how long a consumer with a full buffer may take no message}
      *
-     * @param time the time; with a very long one, a consumer that hangs stops the producer
+     * @param time the limit; with a very long one, a consumer that hangs stops the producer
      */
     public ProducerOptions withMaxLag(Duration time) {
         return new ProducerOptions(consumers, claims, minConsumers, maxConsumers, buffer, time);

@@ -17,8 +17,8 @@ public record Retention(Duration maxAge, long maxBytes, Policy policy) {
     /** What a topic does at its bounds. */
     public enum Policy {
         /**
-         * A message stays until all consumers have handled it. A full topic first removes such messages, and then
-         * refuses new ones. Without consumers, only age removes messages.
+         * A message stays until all consumers have handled it. A full topic first removes the handled messages, and
+         * then refuses new ones. Without consumers, only age removes messages.
          */
         REFUSE,
         /** The oldest messages are removed, whether or not the consumers have handled them. */

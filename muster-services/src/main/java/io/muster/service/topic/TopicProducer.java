@@ -44,7 +44,8 @@ public interface TopicProducer<T> extends AutoCloseable {
     List<ChannelStatus> channels();
 
     /**
-     * Delivers the buffered messages, and ends all channels. It gives up a consumer that takes none for five seconds.
+     * Delivers the buffered messages, and ends all channels. It gives up on a consumer that takes no message for five
+     * seconds.
      */
     @Override
     void close();

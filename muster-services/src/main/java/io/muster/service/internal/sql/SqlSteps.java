@@ -13,12 +13,12 @@ public interface SqlSteps {
      * A step to attempt.
      *
      * @param shard the name of the shard that runs it
-     * @param token the token of that shard's leader, or 0 to run without a fence
+     * @param token the fencing token of that shard's leader, or 0 to run without fencing
      * @param key its identity in all attempts, unique in the database; it starts with the prefix of its service
      * @param timeout how long one attempt may take
      * @param operation what it does, or null if no recovery can give its key to another operation
      * @param transactional whether it runs in a transaction of the container, if there is one
-     * @param rewind the latest recovery of the shard, if an execution that it has lost may be started again; or null
+     * @param rewind the shard's latest recovery, if an execution lost in that recovery may be started again; or null
      */
     record Step(
             String shard,
@@ -68,31 +68,34 @@ public interface SqlSteps {
     record Committed(Bytes result) implements Result {}
 
     /**
-     * The work threw, passed its timeout ({@link TimeoutException}), or has stalled too often. No attempt has committed
-     * or can do so.
+     * The work has thrown, timed out ({@link TimeoutException}), or stalled too often. No attempt has committed or can
+     * still commit.
      */
     record Failed(Throwable cause) implements Result {}
 
-    /** The database is absent, or the outcome is in doubt. This was no attempt: wait, and run the step again. */
+    /**
+     * The database is absent, or the outcome is in doubt. This does not count as an attempt: wait, and run the step
+     * again.
+     */
     record Stalled(String reason) implements Result {}
 
     /**
-     * The row of this step holds the outcome of another operation, or its execution is ahead. The step has not run, and
-     * needs an operator.
+     * The step has not run, and needs an operator. Either its row holds the outcome of another operation, or an
+     * execution with the same key has committed SQL and was then lost in a recovery.
      */
     record Foreign(String reason) implements Result {}
 
-    /** A later leader has raised the fence. Record nothing. */
+    /** A later leader of the shard has stored a higher fencing token. The caller must record no outcome. */
     record Fenced() implements Result {}
 
     /** Makes one attempt. */
     Result run(Step step, Work work);
 
     /**
-     * Lists the owners of the steps that have committed beyond a rewound log, once for each recovery. It returns at
-     * once and works in the background, so a worker may call it in every scan.
+     * Lists the executions and entities whose steps have committed in the database but were lost from the log, once for
+     * each recovery. It returns at once and works in the background, so a worker may call it in every scan.
      *
-     * @return whether the list is complete; no row may be swept before
+     * @return whether the list is complete; until then, {@code sweep} must not be called
      */
     boolean compare(Rewind rewind);
 

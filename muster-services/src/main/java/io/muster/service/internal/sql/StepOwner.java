@@ -25,7 +25,7 @@ public record StepOwner(String kind, String type, String key, String run) {
     /** The kind of an entity. */
     public static final String ENTITY = "entity";
 
-    /** The kind of a row that does not record its owner. Its key is that of the row. */
+    /** The kind for a row of {@code muster_effect} that records no owner. The owner's key is then the row's key. */
     static final String UNNAMED = "row";
 
     /** Returns an id that all runs under one key share. */
@@ -33,7 +33,7 @@ public record StepOwner(String kind, String type, String key, String run) {
         return HexFormat.of().toHexDigits(SqlOperation.digest(kind + '\0' + type + '\0' + key));
     }
 
-    /** Returns this owner as that of several runs. */
+    /** Returns a copy without the run id, which stands for several runs under the same key. */
     StepOwner withoutRun() {
         return new StepOwner(kind, type, key, "");
     }

@@ -5,20 +5,27 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Adds the index of the sweep to an existing {@code muster_effect}, while steps go on writing to that table.
+ * Adds the index that the deletion of old rows uses to an existing {@code muster_effect}, while steps go on writing to
+ * that table.
  *
- * <p>A concurrent build cannot run in a transaction. Behind PgBouncer, each statement may then reach another session.
- * The build therefore uses no lock or setting of a session, and takes a lease in {@code muster_fence}.
+ * <p>A concurrent index build cannot run in a transaction, so behind PgBouncer each statement may reach another
+ * session. The build therefore uses no session lock or session setting, and takes a lease in {@code muster_fence}.
  */
 final class SweepIndex {
     static final String DEFINITION = "muster_effect_sweep on muster_effect (shard, created, step)";
 
-    /** The build waits for all older transactions, and holds a connection of the application's pool meanwhile. */
+    /**
+     * The timeout of the index build, which waits for all older transactions and meanwhile holds a connection of the
+     * application's pool.
+     */
     private static final int STATEMENT_SECONDS = 600;
 
     private static final int LEASE_SECONDS = 3 * STATEMENT_SECONDS;
 
-    /** The row of a shard has a slash in its name. The token of this row is the time at which the lease began. */
+    /**
+     * The name of the lease's row in {@code muster_fence}. It cannot clash with a shard's row, whose name has a slash.
+     * The row's token is the time at which the lease began.
+     */
     private static final String LEASE = "sweep-index";
 
     private static final String TAKE_LEASE = """

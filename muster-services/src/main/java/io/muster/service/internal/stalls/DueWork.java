@@ -5,7 +5,10 @@ import io.muster.service.internal.TimerDriver;
 import java.time.Duration;
 import java.util.Set;
 
-/** The progress of one piece of work on this node. It counts as a {@link Stall} while it is due. Thread-safe. */
+/**
+ * Tracks the progress of one piece of work on this node. While the work is due, it is reported as a {@link Stall}.
+ * Thread-safe.
+ */
 public final class DueWork implements TimerDriver.Progress {
     private final Set<DueWork> due;
     private final Host host;
@@ -24,7 +27,7 @@ public final class DueWork implements TimerDriver.Progress {
         this.subject = subject;
     }
 
-    /** Records that the work is due, unless it already is. The cause holds if it does not move. */
+    /** Records that the work is due, unless it already is. The cause is reported if the work makes no progress. */
     @Override
     public void begin(String cause, String example) {
         if (!due.contains(this)) {
@@ -32,7 +35,7 @@ public final class DueWork implements TimerDriver.Progress {
         }
     }
 
-    /** Records that the work is due, and why an attempt has not moved it. */
+    /** Records that the work is due, and why an attempt has made no progress. */
     public void heldUp(String cause, String example) {
         hold(new Reason(cause, example, false));
     }

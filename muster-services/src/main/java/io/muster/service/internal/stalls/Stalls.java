@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * turns that into a problem, a metric and a log line. This class is thread-safe.
  */
 public final class Stalls implements ProblemSource {
-    /** An election or a backup holds work up for less than this. */
+    /** How long work may be refused before it counts as stuck. An election or a backup delays work for less. */
     private static final Duration REFUSAL_LIMIT = Duration.ofSeconds(15);
 
     private static final Duration LOG_EVERY = Duration.ofMinutes(5);
@@ -61,7 +61,7 @@ public final class Stalls implements ProblemSource {
 
     private record Started(MusterNode node, Driver driver, Duration limit) {}
 
-    /** Starts to ask the sources, and registers the metrics. */
+    /** Registers the metrics, and starts to poll the sources that {@code watch} adds. */
     public void start(MusterNode node) {
         Driver driver = new Driver(node.host(), "muster-stalls");
         started = new Started(node, driver, node.config().get(ServiceKeys.PROBLEMS_STUCK_AFTER));
@@ -80,7 +80,7 @@ public final class Stalls implements ProblemSource {
         }
     }
 
-    /** Stops the background work of the parts. */
+    /** Stops the polling, the tracking of waiting work and the budget forecast. */
     public void stop() {
         started().driver.stop();
         waiting.stop();
@@ -101,17 +101,17 @@ public final class Stalls implements ProblemSource {
         return waiting;
     }
 
-    /** Returns the record of work that runs on this node, and is not due yet. */
+    /** Returns a new progress tracker for work that runs on this node. The work is not due yet. */
     public DueWork track(Host host, WorkKind kind, String subject) {
         return new DueWork(due, host, kind, subject);
     }
 
-    /** Returns the record of the timers of a group. */
+    /** Returns a new progress tracker for the timers of a group. */
     public DueWork timersOf(ServiceGroup<?, ?> group) {
         return track(group.host(), WorkKind.TIMER, "timers of " + group.group().name());
     }
 
-    /** Asks a source of stored work every second, until the returned action runs. */
+    /** Polls a source of stalls every second, until the caller runs the returned action. */
     public Runnable watch(Supplier<List<Stall>> source) {
         sources.add(source);
         return () -> sources.remove(source);
@@ -136,7 +136,7 @@ public final class Stalls implements ProblemSource {
         return Stream.concat(due.stream().map(DueWork::stall), ofSources.stream());
     }
 
-    /** The rule. */
+    /** Returns the stalls that have lasted long enough to count as stuck, oldest first. */
     private List<Stall> stuck() {
         return all().filter(stall -> stall.age().compareTo(stall.refused() ? REFUSAL_LIMIT : started().limit) >= 0)
                 .sorted(OLDEST_FIRST)
@@ -165,7 +165,7 @@ public final class Stalls implements ProblemSource {
         try {
             return source.get().stream();
         } catch (MusterException e) {
-            // A group that cannot be read is a problem of its node.
+            // A group that cannot be read is reported separately, as a problem of its node.
             return Stream.empty();
         }
     }

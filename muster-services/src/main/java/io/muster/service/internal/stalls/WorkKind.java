@@ -20,7 +20,7 @@ public enum WorkKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns whether Muster only moves messages here. */
+    /** Returns whether work of this kind only forwards messages. */
     boolean isRelay() {
         return this == OUTBOX || this == RELAY;
     }

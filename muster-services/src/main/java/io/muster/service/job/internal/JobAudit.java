@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the jobs that the cluster has stored and that this node's code lacks, as after a method was renamed. */
 public final class JobAudit {
-    /** A program without CDI registers its jobs after the start of its node. */
+    /** The delay of the check, because a program without CDI registers its jobs after its node has started. */
     private static final Duration AFTER_START = Duration.ofSeconds(5);
 
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);

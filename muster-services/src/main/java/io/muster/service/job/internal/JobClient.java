@@ -30,7 +30,7 @@ public final class JobClient implements Jobs {
     private final JobAudit audit;
     private final List<Declared> declared = new CopyOnWriteArrayList<>();
 
-    /** By the class of the reference, of which each place in the code has one. */
+    /** The job of each method reference, by the reference's class. Each reference in the source has its own class. */
     private final Map<Class<?>, WorkflowType> resolved = new ConcurrentHashMap<>();
 
     private record Declared(Class<?> bean, Method method, WorkflowType type) {}
@@ -47,7 +47,7 @@ public final class JobClient implements Jobs {
         return audit;
     }
 
-    /** Returns the starts of jobs and workflows. */
+    /** Returns the component that starts jobs and workflows. */
     public Starts starts() {
         return workflows.starts();
     }

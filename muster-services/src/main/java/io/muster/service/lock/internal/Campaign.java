@@ -18,7 +18,7 @@ public final class Campaign implements AutoCloseable {
     /** How long work may continue after {@link #close} before it is interrupted. */
     private static final Duration GRACE = Duration.ofSeconds(15);
 
-    /** How long a stop waits for interrupted work. */
+    /** How long closing a campaign or stopping the node waits for work that it has interrupted. */
     static final Duration AFTER_INTERRUPT = Duration.ofSeconds(2);
 
     private static final Duration WAIT = Duration.ofDays(3650);
@@ -34,7 +34,7 @@ public final class Campaign implements AutoCloseable {
 
     /** What the holder does. */
     public interface Work {
-        /** Runs once for each tenure; the lock is released afterwards. */
+        /** Runs once each time the lock is acquired; the lock is released afterwards. */
         void run(Tenure tenure) throws InterruptedException;
     }
 

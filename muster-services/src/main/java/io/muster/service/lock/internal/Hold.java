@@ -9,7 +9,7 @@ import io.muster.service.lock.Held;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** One claim of this node, from its request to its release or loss. */
+/** One claim of this node, that is, a request for a lock, from the request to its release or loss. */
 public final class Hold implements Held {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final NodeLease lease;
@@ -72,7 +72,7 @@ public final class Hold implements Held {
         return lost;
     }
 
-    /** Ends the claim on this node against the will of its holder. */
+    /** Ends the claim on this node, and reports it to its holder as lost. */
     void lose() {
         ended.complete(true);
         granted.complete(0L);

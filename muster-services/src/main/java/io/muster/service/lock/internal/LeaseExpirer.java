@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires the leases that have not been renewed for their time to live. Each member measures on its monotonic clock
- * from when it first saw a renewal, which is never before the holder sent it. A new leader therefore starts no deadline
- * again. A follower acts only if the leader is late, as one is that has just started.
+ * Expires the leases that have not been renewed for their time to live. Each member measures that time on its monotonic
+ * clock, from when it first saw a renewal, which is never before the holder sent it. A new leader therefore need not
+ * restart any deadline. A follower expires a lease only if the leader is late, for example because the leader has just
+ * started.
  */
 final class LeaseExpirer {
     private static final int CHECKS_PER_TTL = 30;

@@ -30,7 +30,9 @@ final class LeaseKeeper {
     private final Duration ttl;
     private final Driver driver;
 
-    /** On a client, compares the claims instead of the other driver, which a slow answer must not delay. */
+    /**
+     * On a client, reconciles the claims. It is separate from {@code driver}, so that a slow answer delays no renewal.
+     */
     private final Driver grants;
 
     private final LongAdder renewals;
@@ -141,7 +143,10 @@ final class LeaseKeeper {
         return Waits.min(Waits.left(host, nextRenewal), lease.left());
     }
 
-    /** Keeps one query open on the leader while a claim waits. Otherwise it compares as often as a member. */
+    /**
+     * Reconciles the claims of a client. While a claim waits, it keeps one query for grants open on the leader.
+     * Otherwise it polls once per renewal period, as a member does.
+     */
     private Duration followGrants() {
         NodeLease lease = current;
         if (lease == null || !lease.valid()) {
@@ -162,7 +167,7 @@ final class LeaseKeeper {
         return waits ? Duration.ZERO : period;
     }
 
-    /** Does not wait, so that a slow answer delays neither the next renewal nor the report of a loss. */
+    /** Sends a renewal without waiting, so that a slow answer delays neither the next one nor the report of a loss. */
     @SuppressWarnings("FutureReturnValueIgnored") // a failed renewal is followed by the next one
     private void renew(NodeLease lease) {
         long sent = host.nanoTime();
@@ -176,7 +181,10 @@ final class LeaseKeeper {
         });
     }
 
-    /** Finds grants whose notice was lost, and claims whose release was lost or overtaken by their request. */
+    /**
+     * Compares the replicated claims with this node's. It completes a grant whose notice was lost, and releases a claim
+     * whose release was lost or was applied before its request.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the next comparison repeats a failed release
     private void reconcile(NodeLease lease, Map<Long, Long> claims) {
         claims.forEach((request, token) -> {
@@ -232,7 +240,10 @@ final class LeaseKeeper {
         }
     }
 
-    /** Ends the lease of a client, whose id no later process has, with the claims whose release is still under way. */
+    /**
+     * Expires the lease of a stopping client, and with it the claims that are still being released. No later process
+     * has the client's id, so none would replace the lease.
+     */
     private void giveUp(NodeLease lease) {
         try {
             queries.renewals(lease.id())

@@ -34,10 +34,10 @@ final class LockQueries {
 
     record Statuses(List<LockStatus> all) {}
 
-    /** The claims on one name, with -1 waiters if it has none, and the number of all names. */
+    /** The holders and waiters of one name, and the number of names in use. {@code waiters} is -1 without a claim. */
     record Load(int holders, int waiters, int names) {}
 
-    /** Selects the claims of a lease if one of them has a larger token; -1 selects them in any case. */
+    /** Asks for the claims of a lease, provided that one has a token above {@code token}. With -1, any claim counts. */
     record Since(long lease, long token) {}
 
     /** The token of each claim by request, 0 for one that waits. */
@@ -113,7 +113,7 @@ final class LockQueries {
         return claims.peek(new Since(lease, -1)).map(Claims::tokens).orElse(Map.of());
     }
 
-    /** Waits until a lease has a grant after a token, and returns its claims, or empty at the limit. */
+    /** Waits until a lease has a grant above {@code token}, and returns its claims, or empty on timeout. */
     Optional<Map<Long, Long>> awaitGrant(long lease, long token, Duration limit) throws InterruptedException {
         return claims.await(new Since(lease, token), limit).map(Claims::tokens);
     }

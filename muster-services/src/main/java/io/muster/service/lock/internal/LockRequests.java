@@ -33,7 +33,10 @@ final class LockRequests {
     private final Host host;
     private volatile boolean stopping;
 
-    /** The cluster's first answer may take until {@code answerBy}, even if the caller does not wait in the queue. */
+    /**
+     * A request for a lock. It waits in the queue until {@code waitUntil}. The cluster's first answer may take until
+     * {@code answerBy}, even if the caller does not wait in the queue.
+     */
     private record Request(String name, int permits, boolean shared, boolean queue, long waitUntil, long answerBy) {}
 
     LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockQueries queries, LeaseKeeper keeper) {
@@ -121,7 +124,7 @@ final class LockRequests {
         }
     }
 
-    /** Returns whether the claim holds or waits. */
+    /** Sends the request, and returns whether the claim was granted or queued. */
     private boolean send(Request request, NodeLease lease, Hold hold) {
         long sent = host.nanoTime();
         Duration left = Waits.max(Waits.left(host, request.answerBy()), RETRY_AFTER);

@@ -56,7 +56,7 @@ public final class LockService implements Locks {
     private volatile boolean stopping;
     private volatile long graceEnd;
 
-    /** Starts the threads that renew this node's lease and, on the leader, expire the others. */
+    /** Starts the threads that renew this node's lease and, on a member, expire the leases that are not renewed. */
     public LockService(
             ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, CallContexts contexts) {
         MusterConfig config = group.node().config();
@@ -194,9 +194,9 @@ public final class LockService implements Locks {
     }
 
     /**
-     * Like {@link #campaign}, without a scope, for work that runs on members only.
-     * A stop interrupts the callback only after the grace period. The second
-     * argument of the callback tells whether another thread has had it interrupted.
+     * Like {@link #campaign}, but does nothing on a client, and runs the callback outside any call scope. When the node
+     * stops, the callback is interrupted only after the grace period. Its second argument tells whether another thread
+     * has caused an interrupt.
      */
     public AutoCloseable campaignWithGrace(String name, BiConsumer<Held, BooleanSupplier> onElected) {
         WorkflowThread.forbid("an election");
@@ -256,7 +256,8 @@ public final class LockService implements Locks {
 
     /** Refuses new requests, and renews the lease until all holders have finished or the grace period has ended. */
     public void stop() {
-        // Only now, because running work and the application's shutdown code may need a lock in order to finish.
+        // Refuse requests here and not in drain(): running work and the application's shutdown code may need a lock to
+        // finish.
         requests.stop();
         awaitReleases();
         keeper.stop();
@@ -264,7 +265,10 @@ public final class LockService implements Locks {
         unsubscribe.run();
     }
 
-    /** Without a quorum the lease cannot be renewed, so holders then get only as long as interrupted work. */
+    /**
+     * Waits until the holders have released their locks or the grace period has ended. Without a quorum the lease
+     * cannot be renewed, so the wait is then at most {@code Campaign.AFTER_INTERRUPT}.
+     */
     private void awaitReleases() {
         CompletableFuture<?> released =
                 CompletableFuture.allOf(keeper.holds().stream().map(Hold::ended).toArray(CompletableFuture<?>[]::new));

@@ -39,7 +39,7 @@ public final class LockTable {
 
     record ClaimId(long lease, long request) {}
 
-    /** The token is 0 while the claim waits. */
+    /** A request for the lock {@code name}. The token is 0 while the claim waits. */
     record Claim(
             String name,
             int permits,
@@ -150,7 +150,7 @@ public final class LockTable {
         return done(context);
     }
 
-    /** All claims go before any grant, so that no permit passes to the lease that ends. */
+    /** Ends a lease. It removes all of the lease's claims before it grants a permit, so that none of them gets one. */
     private void end(long lease, ApplyContext context) {
         leases.remove(lease);
         Set<String> names = new TreeSet<>();
@@ -278,7 +278,7 @@ public final class LockTable {
                 .map(line -> holder(line.holding.firstEntry().getValue()));
     }
 
-    /** Returns the names of a namespace that follow a user's name, in order. */
+    /** Returns the locks of a namespace whose unqualified names follow {@code after}, in order. */
     public List<LockStatus> list(Namespace space, String after, int limit) {
         return lines.tailMap(space.qualify(after), false).entrySet().stream()
                 .takeWhile(line -> space.contains(line.getKey()))

@@ -10,8 +10,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's view of its lease. The node trusts the lease for 0.9 of its time to live from the sending of the last
- * acknowledged renewal, so it stops before the leader can expire it. A lease that has lapsed never becomes valid again.
+ * This node's view of its lease. The node trusts the lease for 90 % of its time to live, counted from when it sent the
+ * last acknowledged renewal. It therefore stops using the lease before the leader can expire it. A lease that has
+ * lapsed never becomes valid again.
  */
 final class NodeLease {
     private final Host host;

@@ -76,7 +76,9 @@ final class RateLimiters {
         };
     }
 
-    /** An activity gives up its permit meanwhile, as in any wait for a service. */
+    /**
+     * Sleeps for a delay. A calling activity gives up its own permit to run meanwhile, as in any wait for a service.
+     */
     private void sleep(Duration delay) throws InterruptedException {
         if (delay.isPositive()) {
             Blocking.during(() -> {
@@ -120,12 +122,15 @@ final class RateLimiters {
         if (refusals.size() >= REFUSALS_MAX) {
             refusals.clear();
         }
-        // The caller's own period may become available long before the one in use has room.
+        // If another period was substituted, remember the refusal only briefly: the caller's own period may become
+        // available long before the substitute has room.
         refusals.put(demand, sent + (substituted ? Waits.min(delay, ASK_AGAIN_AFTER) : delay).toNanos());
         return Optional.empty();
     }
 
-    /** Returns empty if a member may not support several periods. */
+    /**
+     * Adds the caller's period to the limiter and reserves. Returns empty if a member may not support several periods.
+     */
     private Optional<CoordinationReply> addPeriod(RateCommand.Reserve command) {
         if (Waits.left(host, askAgainAt).isPositive()) {
             return Optional.empty();

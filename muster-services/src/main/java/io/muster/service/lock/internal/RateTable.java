@@ -30,23 +30,25 @@ public final class RateTable {
     /** The most limiters in use at a time. */
     static final int NAMES_MAX = 100_000;
 
-    /** Reservations in the same fraction of a period share a batch, which bounds the size of a row. */
+    /**
+     * The number of time slices of a period. The reservations of a slice share a batch, which bounds the size of a row.
+     */
     private static final int BATCHES_PER_PERIOD = 50;
 
-    /** The largest lead of a new leader's clock that cannot free permits early. */
+    /** How far a new leader's clock may be ahead, in milliseconds, without freeing permits early. */
     private static final long CLOCK_LEAD_MAX = 30_000;
 
     /** The most periods of one limiter in use at a time. */
     static final int PERIODS_MAX = 8;
 
-    /** Joins a name and a period to the key of a further window. No name contains it. */
+    /** Separates the name from the period in the key of a limiter's additional window. No name contains it. */
     private static final String SEPARATOR = "\n";
 
     private final TreeSet<String> further = new TreeSet<>();
     private final Table<String, Window> windows;
     private final Timers<String> idle;
 
-    /** Permits that count as reserved at the time of the last of them. */
+    /** Several permits that all count as reserved at {@code time}, the time of the latest one. */
     record Batch(long time, int permits) {}
 
     /**
@@ -77,7 +79,10 @@ public final class RateTable {
             return new Window(period, term, now, List.copyOf(next), unusedFor + time - last());
         }
 
-        /** The time since the last write does not count under a new leader, whose clock may be ahead. */
+        /**
+         * Returns this window for the term of an entry. In a new term, the batches are shifted so that the time since
+         * the last write does not count, because the new leader's clock may be ahead.
+         */
         Window seenBy(ApplyContext context) {
             if (context.term() == term) {
                 return this;
@@ -191,7 +196,7 @@ public final class RateTable {
         idle.takeDue(context.time(), Timers.PER_TICK).forEach(name -> current(name, context));
     }
 
-    /** Brings a row up to the term and the time of an entry, and returns it or null. */
+    /** Updates a window to the term and time of an entry, and returns it, or null if it is absent or has expired. */
     private @Nullable Window current(String name, ApplyContext context) {
         Window stored = windows.find(name);
         if (stored == null) {

@@ -54,7 +54,10 @@ public final class Tenure {
         cancelled.thenRun(action);
     }
 
-    /** Reports the hold as lost to the work, which is interrupted at once unless it may finish. */
+    /**
+     * Reports the hold as lost. The work is interrupted at once, unless {@code mayFinish} is set and the hold was
+     * valid.
+     */
     void giveUp(boolean mayFinish) {
         finishing = mayFinish && hold.valid();
         hold.lose();

@@ -47,7 +47,10 @@ final class Access implements ProblemSource {
     private final List<byte[]> admins;
     private final List<byte[]> monitors;
 
-    /** A caller without a role has the level {@code NONE}. One without valid credentials also has a refusal. */
+    /**
+     * An identified caller. The level is {@code NONE} without a role, and {@code refusal} says why the credentials are
+     * not valid, or is null.
+     */
     record Caller(
             String name,
             Level level,
@@ -117,12 +120,14 @@ final class Access implements ProblemSource {
                 .toList();
     }
 
-    /** Digests have one length, so the time of a comparison tells nothing about a token. */
+    /**
+     * Returns the SHA-256 of a token. All digests have the same length, so the time of a comparison reveals nothing.
+     */
     static byte[] digest(String token) {
         return Bytes.sha256(token.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the position of a token from 1, or 0. */
+    /** Returns the 1-based position of a token's digest in {@code known}, or 0 if it is absent. */
     private static int find(List<byte[]> known, byte[] presented) {
         int found = 0;
         for (int i = 0; i < known.size(); i++) {
@@ -150,7 +155,7 @@ final class Access implements ProblemSource {
             try {
                 return byGrant(token);
             } catch (Rejection e) {
-                // The container may have accepted the same token, and must not undo a revocation.
+                // Do not fall back to the container's user: the container may have accepted this revoked token.
                 if (e.status == 403) {
                     return new Caller("anonymous", Level.NONE, true, e.getMessage());
                 }
@@ -163,7 +168,10 @@ final class Access implements ProblemSource {
         return new Caller("user " + request.user(), Level.of(request.inRole()), false);
     }
 
-    /** Throws a rejection with 401 for a token that is unknown here, and with 403 for a known one that is barred. */
+    /**
+     * Identifies a caller by the tokens file or a JWT. It throws a rejection with 401 for a token that this node does
+     * not know, and with 403 for one that is revoked, expired or for other nodes.
+     */
     private Caller byGrant(String token) {
         Instant now = node.host().clock().instant();
         Grant grant = file == null ? null : file.find(token);
@@ -221,7 +229,8 @@ final class Access implements ProblemSource {
                     caller.name() + " lacks the role " + (needed == Level.OPERATOR ? "muster-admin or " : "")
                             + needed.role());
         }
-        // A browser adds cookies and passwords to any site's form, but a form cannot set a header.
+        // Prevents cross-site request forgery: a browser sends cookies and passwords with any site's form, but a form
+        // cannot set a header.
         if (change
                 && !caller.byToken()
                 && (request.header("Muster-Request").isEmpty()

@@ -28,7 +28,7 @@ final class Arguments {
     private static final int VALUES_MAX = 2 << 20;
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
-    /** The parameters that hold JSON. Monitors read the audit trail, so they are kept apart from it. */
+    /** The parameters that hold JSON. They are kept out of the audit trail, which the monitor role can read. */
     private static final Set<String> JSON = Set.of("input", "value");
 
     private static final String ATTRIBUTE = "attribute";
@@ -131,7 +131,9 @@ final class Arguments {
         return Optional.of(text(name)).filter(text -> !text.isEmpty());
     }
 
-    /** Reads a setting that keeps its value if the parameter is absent, and loses it for {@code none}. */
+    /**
+     * Returns the new value of a setting: {@code present} if the parameter is absent, and empty if it is {@code none}.
+     */
     <T> Optional<T> changed(String name, @Nullable T present, Function<String, Optional<T>> read) {
         if (text(name).isEmpty()) {
             return Optional.ofNullable(present);

@@ -86,7 +86,7 @@ final class BeanExports {
             } finally {
                 end();
             }
-            // A client that has the last line can begin the next export at once.
+            // Write the last line after end(), so that a client that has it can begin the next export at once.
             out.write("\n}\n".getBytes(StandardCharsets.UTF_8));
         }
 

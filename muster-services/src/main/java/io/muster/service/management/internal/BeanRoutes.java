@@ -23,7 +23,7 @@ public final class BeanRoutes {
     /** A page whose keys and values are part of the response's JSON. {@code next} is 0 after the last page. */
     public record EntryPage(long appliedIndex, int size, int next, List<FieldEntry> entries) {}
 
-    /** An entry of such a page. */
+    /** An entry of an {@code EntryPage}. */
     public record FieldEntry(@Nullable Object key, @Nullable Object value) {}
 
     private final MusterNode node;

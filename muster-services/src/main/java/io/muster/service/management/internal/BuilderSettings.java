@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Lists the settings that a validated configuration still has by name, and the identity and timing of the node. */
+/**
+ * Lists the settings of a configuration without known sources: those that it still holds by property name, and the
+ * identity and timing of the node.
+ */
 final class BuilderSettings {
     private BuilderSettings() {}
 

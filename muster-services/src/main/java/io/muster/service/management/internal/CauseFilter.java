@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Applies the parameter {@code cause}. No index has the causes, so a request reads a bounded number of pages. */
+/**
+ * Filters failures by the parameter {@code cause}. Causes are not indexed, so a request scans a bounded number of
+ * pages.
+ */
 record CauseFilter(String cause) {
     private static final int SEARCH_PAGES = 5;
     private static final int LETTER_PAGES = 10;
@@ -23,7 +26,10 @@ record CauseFilter(String cause) {
         return new CauseFilter(in.text("cause"));
     }
 
-    /** The text of a failure gives the beginning of its cause, which saves most reads of the root. */
+    /**
+     * Returns whether an execution has the wanted cause. The failure text is compared first, which saves most reads of
+     * the stored root exception.
+     */
     boolean accepts(Services services, WorkflowInfo info) {
         return cause.isEmpty()
                 || (!info.failure().isEmpty()

@@ -199,7 +199,7 @@ final class ClusterRoutes {
         return Duration.ofNanos(Math.max(1_000_000, deadline - node.host().nanoTime()));
     }
 
-    /** A load balancer may send a request to any node. */
+    /** Refuses a request that names another node. A load balancer may send a request to any node. */
     private void checkTarget(Arguments in) {
         if (!in.text("node").isEmpty() && !in.text("node").equals(node.id())) {
             throw new Rejection(
@@ -248,7 +248,10 @@ final class ClusterRoutes {
         }
     }
 
-    /** The balancer lets a shard's work finish before it moves the leader, so it gets the first chance. */
+    /**
+     * Sets the weight to 0, and waits for the balancer to move this node's shards. Unlike a plain step-down, the
+     * balancer first lets a shard's work finish.
+     */
     private void handOver(Sharding shards, long deadline) {
         shards.setWeight(0);
         try {

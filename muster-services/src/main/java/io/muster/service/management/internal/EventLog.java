@@ -83,7 +83,7 @@ final class EventLog {
         return changed;
     }
 
-    /** A gap passes every filter, because the lost events may have passed it. */
+    /** Returns a filter for event types. A gap always passes, because the lost events may have matched. */
     static Predicate<ManagementEvent> filter(String types) {
         EventFilter filter = new EventFilter(types, ManagementEvent.CHANGE, ManagementEvent.GAP);
         return event -> event.type().equals(ManagementEvent.GAP) || filter.accepts(event.type(), event.fields());

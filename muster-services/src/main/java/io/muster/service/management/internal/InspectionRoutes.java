@@ -16,7 +16,7 @@ public final class InspectionRoutes {
     /** An {@link Administration.LogPage} whose content is part of the response's JSON. */
     public record LogPage(long firstIndex, long lastIndex, long commitIndex, List<LogEntry> entries) {}
 
-    /** An entry of such a page. */
+    /** An entry of a {@code LogPage}. */
     public record LogEntry(
             long index,
             long term,
@@ -24,7 +24,7 @@ public final class InspectionRoutes {
             int bytes,
             @Nullable Object content) {}
 
-    /** The same for an {@link Administration.StateExcerpt}. */
+    /** An {@link Administration.StateExcerpt} whose state is part of the response's JSON. */
     public record StateExcerpt(long appliedIndex, @Nullable Object state) {}
 
     /** The digest of a whole replica, in hexadecimal. */

@@ -15,11 +15,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Turns JSON Web Tokens into grants, as the keys {@code muster.management.jwt.*} describe. */
+/** Turns JSON Web Tokens into grants, as configured by the properties {@code muster.management.jwt.*}. */
 record JwtTokens(JwtVerifier verifier, String rolesClaim) {
     private static final String PREFIX = "muster.management.jwt.";
 
-    /** Returns null if no keys are configured. */
+    /** Reads the configuration, or returns null if JSON Web Tokens are not configured. */
     static @Nullable JwtTokens of(MusterConfig config) {
         Optional<Path> keys = config.get(ServiceKeys.MANAGEMENT_JWT_KEYS);
         List<String> issuers = list(config.get(ServiceKeys.MANAGEMENT_JWT_ISSUER));

@@ -130,7 +130,10 @@ public final class ManagementApi {
         all.add(Route.of(Operation.OPENAPI, Map.class, in -> OpenApi.describe(all)));
     }
 
-    /** Most routes are created for the first request, because loading their classes would slow down every start. */
+    /**
+     * Returns the routes by path. Most are created at the first request, because loading their classes would slow down
+     * every start.
+     */
     private synchronized Map<String, Route> routes() {
         if (routes.isEmpty()) {
             if (!node.config().client()) {
@@ -171,7 +174,7 @@ public final class ManagementApi {
      */
     public void logDashboard(int port, String root) {
         if (Access.isForDevelopment(node.config())) {
-            // A browser sends the fragment to no server.
+            // The token goes in the URL's fragment, which a browser sends to no server.
             String signIn =
                     access.developmentToken().map(token -> "#token=" + token).orElse("");
             System.getLogger("io.muster")
@@ -271,7 +274,10 @@ public final class ManagementApi {
         return route;
     }
 
-    /** Refused requests have their own limit, so that they neither flood the log nor block an administrator. */
+    /**
+     * Logs a request to the audit trail. Refused requests have their own rate limit, so that they neither flood the log
+     * nor block an administrator.
+     */
     private void audit(Arguments arguments, boolean admitted, int status, String result) {
         if (!admitted && !refusals.tryAcquire()) {
             unlogged.incrementAndGet();
@@ -293,7 +299,9 @@ public final class ManagementApi {
         AUDIT.log(admitted ? Level.INFO : Level.WARNING, Json.write(entry));
     }
 
-    /** The files are the same for every cluster and hold no data, so the sign-in form needs no credentials. */
+    /**
+     * Serves a file of the dashboard without authentication. The files are the same for every cluster and hold no data.
+     */
     private static ApiResponse dashboard(String path) {
         if (path.equals("ui/")) {
             return ApiResponse.json(302, Map.of()).with("Location", "../ui");

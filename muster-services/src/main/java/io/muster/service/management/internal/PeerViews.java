@@ -29,7 +29,7 @@ final class PeerViews {
     /** The answer of a member about its releases. */
     public record Releases(List<Administration.ReleaseStatus> groups) {}
 
-    /** Starts to answer the same questions. */
+    /** Creates the views, and starts to answer the corresponding requests of other members. */
     PeerViews(MusterNode node) {
         this.node = node;
         serve(STATUS, node::glance);
@@ -47,7 +47,7 @@ final class PeerViews {
                         task -> node.host().system().execute("muster-management", task));
             });
         } catch (IllegalStateException e) {
-            // An earlier API of this node gives the same answers.
+            // An earlier ManagementApi of this node already serves the topic, with the same answers.
         }
     }
 
@@ -60,7 +60,10 @@ final class PeerViews {
                 metrics.getOrDefault("muster_commit_latency_microseconds_sum", 0L));
     }
 
-    /** Only the leader knows the lag. Without its answer, the members are those that this node sees. */
+    /**
+     * Returns the members of a group from its leader, which alone knows their lag. Without an answer, it returns this
+     * node's view.
+     */
     List<Member> members(String group) {
         ClusterStatus local = node.glance(group);
         String leader = local.leaderId();

@@ -58,7 +58,7 @@ record QueueRoutes(Supplier<Services> services) {
         return shown(queues().status(in.text("name")));
     }
 
-    /** A misspelled name must not declare a queue. */
+    /** Returns the current limits. An unknown queue needs {@code create}, so that a misspelled name declares none. */
     private QueueLimits present(Arguments in) {
         try {
             return queues().status(in.text("name")).limits().orElse(QueueLimits.NONE);

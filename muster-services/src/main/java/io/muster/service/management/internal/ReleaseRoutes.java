@@ -31,7 +31,7 @@ final class ReleaseRoutes {
                 Route.of(Operation.RELEASES_FORCE, Replay.class, this::force));
     }
 
-    /** Returns what one node knows. */
+    /** Returns the release status of each group, as the given node knows it. */
     static List<Administration.ReleaseStatus> local(MusterNode node) {
         List<Administration.ReleaseStatus> statuses = new ArrayList<>();
         for (String group : node.groups()) {
@@ -44,7 +44,10 @@ final class ReleaseRoutes {
         return statuses;
     }
 
-    /** Only a new node knows that its switch waits for approval, and a witness knows nothing, so all are asked. */
+    /**
+     * Merges the release statuses of all members. Only a node of the new release knows that its switch waits for
+     * approval, and a witness knows nothing.
+     */
     private List<Administration.ReleaseStatus> statuses() {
         List<Administration.ReleaseStatus> own = local(node);
         if (own.isEmpty() && !node.config().membership().witness()) {
@@ -66,7 +69,7 @@ final class ReleaseRoutes {
 
     private Replay force(Arguments in) {
         String group = ClusterRoutes.group(node, in);
-        // First, because it refuses with the reason if no switch waits, or if this is the wrong node.
+        // Do a dry run first: it throws with the reason if no switch waits, or if this is the wrong node.
         Map<String, Long> writes = node.administration().forceRelease(group, true, in.timeout());
         String next = node.administration()
                 .release(group)

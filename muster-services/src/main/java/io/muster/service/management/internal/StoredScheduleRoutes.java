@@ -60,7 +60,7 @@ record StoredScheduleRoutes(Supplier<Services> services) {
         if ((in.text("cron") + in.text("every")).isEmpty()) {
             throw new Rejection(400, "the schedule has no times: give 'cron' or 'every'");
         }
-        // The parameters replace this period, so it only supplies the other defaults.
+        // The daily period is a placeholder that the parameters replace. It only supplies the other defaults.
         StoredSchedule times = times(in, StoredSchedule.every(Duration.ofDays(1)));
         JsonCalls json = ((WorkflowClient) services.get().workflows()).json();
         WorkflowType type = json.require(in.text("type"));

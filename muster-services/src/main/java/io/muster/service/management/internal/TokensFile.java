@@ -82,7 +82,10 @@ final class TokensFile {
         return !Collections.disjoint(current().revoked(), ids);
     }
 
-    /** Ignores the signature, because the holder of a JWT can derive other valid ones from it. */
+    /**
+     * Returns whether a JWT is revoked. It ignores the signature, from which the holder can derive other valid
+     * signatures.
+     */
     boolean revokesJwt(String jwt) {
         return revokes(List.of(withoutSignature(jwt)));
     }
@@ -142,7 +145,7 @@ final class TokensFile {
             }
             report(read, path + " is larger than 1 MiB: remove expired tokens and revocations");
         } catch (IOException e) {
-            // The path may be a token that was given in place of its file.
+            // Do not log the path: it may be a token that was configured in place of its file.
             report(read, "cannot read the file (" + e.getClass().getSimpleName() + "): check its path and permissions");
         }
         return List.of();
@@ -154,7 +157,7 @@ final class TokensFile {
         }
     }
 
-    /** No message quotes the line, because any word of a faulty line may be a token. */
+    /** Parses one line. No error message quotes it, because any word of a faulty line may be a token. */
     private static void parse(List<String> words, int number, Content read) {
         String role = words.getFirst().toUpperCase(Locale.ROOT).replaceFirst("^MUSTER-", "");
         require(

@@ -122,7 +122,7 @@ record WorkflowRoutes(Supplier<Services> services) {
     private List<WorkflowViews.Step> history(Arguments in) {
         List<WorkflowDetails.Step> steps = details(in).steps();
         if (steps.isEmpty()) {
-            // It throws if the steps were evicted.
+            // history() throws if the steps were evicted.
             var unused = execution(in).history();
         }
         return steps.stream().map(new WorkflowViews(in.caller)::step).toList();
@@ -147,7 +147,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         return new WorkflowDetails.Step(entry, 0, false, false, entry.time(), 0, "", "", "", "", "", "", List.of());
     }
 
-    /** An empty value must not count as consent, as it does for other flags. */
+    /** Reads the flag {@code anew}. Unlike with other flags, an empty value does not count as true. */
     private static boolean anew(Arguments in) {
         boolean anew = in.flag("anew") && !in.text("anew").isEmpty();
         if (anew && in.text("slot").isEmpty()) {
@@ -181,7 +181,7 @@ record WorkflowRoutes(Supplier<Services> services) {
         CauseFilter cause = CauseFilter.of(in);
         boolean unfiltered =
                 cause.cause().isEmpty() && search.withCursor("").withLimit(100).equals(WorkflowSearch.ALL);
-        // An empty value must not count as consent, as it does for other flags.
+        // Unlike with other flags, an empty value does not count as true.
         boolean all = in.flag("all") && !in.text("all").isEmpty();
         if (unfiltered && !all) {
             throw new ServiceException(

@@ -69,7 +69,7 @@ public final class WorkflowViews {
     /** The outcome of a start. */
     public record Started(String runId, boolean created) {}
 
-    /** The answer to a request, with the key that gets it again. */
+    /** The answer to a request, and the idempotency key with which a repeated request gets the same answer. */
     public record Answer(@Nullable Object answer, String idempotencyKey) {}
 
     WorkflowViews(Access.Caller caller) {

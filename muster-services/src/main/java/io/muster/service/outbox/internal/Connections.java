@@ -105,8 +105,8 @@ final class Connections {
     }
 
     /**
-     * Waits until the table exists, and returns its name for a caller's connection. That connection may have selected
-     * a tenant's schema, in which the relay would never look.
+     * Waits until the table exists, and returns its qualified name for use on a caller's connection. That connection
+     * may have selected a tenant's schema, in which the relay would never look.
      */
     @SuppressWarnings("ReferenceEquality") // a data source has no other identity
     String tableFor(Connection callers) throws SQLException {
@@ -159,13 +159,13 @@ final class Connections {
         requireTable();
         try (Connection connection = source().getConnection()) {
             if (database.inTransaction()) {
-                // An operator's call joins the transaction of its thread.
+                // An operator's call may run inside a transaction. The statement then joins it.
                 return work.run(connection);
             }
             boolean autoCommit = connection.getAutoCommit();
             int timeout = connection.getNetworkTimeout();
             connection.setAutoCommit(true);
-            // The timeout of a statement needs a server that still answers.
+            // Also set a network timeout, because a statement timeout works only if the server still answers.
             connection.setNetworkTimeout(
                     Runnable::run, (int) TIMEOUT.multipliedBy(2).toMillis());
             try {
@@ -178,7 +178,9 @@ final class Connections {
         }
     }
 
-    /** Does not throw, because its error would hide the one that broke the connection. */
+    /**
+     * Restores a connection's settings. It only logs a failure, which would hide the error that broke the connection.
+     */
     private static void restore(Connection connection, boolean autoCommit, int timeout) {
         try {
             connection.setNetworkTimeout(Runnable::run, timeout);

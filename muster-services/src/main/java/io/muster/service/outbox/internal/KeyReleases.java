@@ -18,19 +18,19 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Removes the idempotency keys of delivered starts whose executions refuse a repetition themselves. This class is
- * thread-safe.
+ * Releases the idempotency key of a delivered start early, if the execution itself refuses a repeated start. This class
+ * is thread-safe.
  *
- * <p>A restore or a failover of the database can bring a deleted row back. Every other key therefore stays for its
- * window, as does one that a fault keeps from being removed.
+ * <p>A restore or a failover of the database can bring a deleted row back. All other keys therefore stay for {@code
+ * muster.idempotency.window}, as does a key whose release fails.
  */
 final class KeyReleases {
-    /** Most jobs have completed after this time. */
+    /** The delay before a key is released. Most jobs have completed by then. */
     private static final Duration CHECK_AFTER = Duration.ofMinutes(1);
 
     private static final int PENDING_MAX = 100_000;
     private static final int BATCH_MAX = 1000;
-    /** More than a row's key takes in a command, and more than the command itself. */
+    /** An upper bound on the encoded size of one idempotency key, and on the overhead of the release command. */
     private static final int KEY_BYTES = 100;
 
     private final Host host;
@@ -64,7 +64,7 @@ final class KeyReleases {
      * it now. A row that an operator has retried is sent in any case.
      */
     boolean mayRepeatDeleted(Row row, RowAction.Start start) {
-        // Half the delay of a release allows for the difference between clocks.
+        // The key of a recent row cannot have been released. Only half the delay counts, because clocks differ.
         if (row.keyNumber() > 0 || host.clock().millis() - row.created() < CHECK_AFTER.toMillis() / 2) {
             return false;
         }

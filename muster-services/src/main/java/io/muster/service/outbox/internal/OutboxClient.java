@@ -90,7 +90,10 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         this.starts = starts;
     }
 
-    /** Sets what identifies the transaction of the calling thread, which may suspend it or pass it to another. */
+    /**
+     * Sets the function that identifies the calling thread's transaction. The thread itself cannot always identify it,
+     * because it may suspend the transaction or pass it to another thread.
+     */
     public void useTransactionKeys(Supplier<Object> next) {
         keys = next;
     }
@@ -120,7 +123,10 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         }
     }
 
-    /** A pool outside of JTA may also turn auto-commit off, and would roll the row back when its connection closes. */
+    /**
+     * Checks once that the connections of a data source join the caller's transaction. A pool outside of JTA may also
+     * turn auto-commit off, and would roll the row back when its connection closes.
+     */
     @SuppressWarnings("ReferenceEquality") // a data source has no other identity
     private void requireSharing(DataSource source, Batch batch) throws SQLException {
         if (sharing != source) {

@@ -48,7 +48,10 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
     private volatile @Nullable Running running;
     private volatile OutboxTable.Survey survey = OutboxTable.Survey.EMPTY;
 
-    /** Null until this node has read the table, so that a node without the database hides nothing. */
+    /**
+     * The problems of the latest survey. Null until this node has read the table, so that a node without the database
+     * does not hide the problems that others report.
+     */
     private volatile @Nullable List<Problem> problems;
 
     private boolean registered;
@@ -98,7 +101,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
                         : batch -> relay.relay(batch, running().workers()::submitSuccessor));
         OutboxStarts starts = new OutboxStarts(database, table);
         contexts.usePendingStarts(starts);
-        // A JDBC driver may block for long, which the shared threads of the services must not.
+        // A JDBC driver may block for a long time, so it must not run on the shared threads of the services.
         Driver monitor = Driver.forUserCode(host, "muster-outbox-monitor");
         running = new Running(
                 host,
@@ -147,7 +150,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
             return Driver.IDLE;
         }
         if (!registered) {
-            // The locks end the singleton when the node drains.
+            // The handle is not needed: the lock service ends the singleton when the node drains.
             var unused = singletons.get().register(SINGLETON, this::recover);
             registered = true;
         }
@@ -180,7 +183,10 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         findings.addIfHeld("outbox", () -> Optional.ofNullable(problems));
     }
 
-    /** Every node looks at the table, because there is no singleton while the cluster has no quorum. */
+    /**
+     * Stores a survey, and reports a stall if the oldest row is unchanged. Every node does this, because the outbox's
+     * singleton does not run without a quorum.
+     */
     private void report(OutboxTable.Survey next) {
         OutboxTable.Oldest before = survey.oldest();
         OutboxTable.Oldest oldest = next.oldest();
@@ -192,7 +198,10 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         }
     }
 
-    /** Relays what is due. It keeps no cursor, so the order in which transactions commit does not matter. */
+    /**
+     * The task of the outbox's singleton: it relays all due batches. It keeps no cursor, so the order in which
+     * transactions commit does not matter.
+     */
     private void recover(SingletonContext context) throws InterruptedException {
         Running on = running();
         while (!context.cancelled()) {

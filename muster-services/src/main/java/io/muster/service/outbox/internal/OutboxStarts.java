@@ -19,7 +19,7 @@ final class OutboxStarts implements PendingStarts {
         this.table = table;
     }
 
-    /** Notes a row that this node writes. */
+    /** Remembers the target of a start that this node writes, if its {@code ifClosed} option is not the default. */
     void written(RowAction effect) {
         if (effect instanceof RowAction.Start it
                 && it.start().options().ifClosed() != StartOptions.DEFAULT.ifClosed()) {

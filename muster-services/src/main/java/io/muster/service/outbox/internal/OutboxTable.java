@@ -18,7 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements on the rows of one cluster in {@code muster_outbox}. This class is thread-safe.
+ * The statements on the rows of one cluster in {@code muster_outbox}. A batch is the rows of one transaction. This
+ * class is thread-safe.
  *
  * <p>Every change names one row by its primary key and commits at once. The relay therefore never waits for a
  * transaction of the application. Only the first row of a batch decides whether that batch is due or dead.
@@ -27,10 +28,13 @@ final class OutboxTable {
     /** The most rows that the relay reads at once. Each may have 256 KiB. */
     static final int PAGE = 16;
 
-    /** How long the singleton leaves a row to the node that has written it, or that has begun an attempt. */
+    /** How long the scan for due rows skips a row after a node has written it or has begun an attempt. */
     private static final Duration HEAD_START = Duration.ofSeconds(2);
 
-    /** No node postpones a row for this long, so a later time comes from a wrong clock. */
+    /**
+     * A row that is due further ahead than this counts as due now. No node postpones a row so long, so the time comes
+     * from a wrong clock.
+     */
     private static final Duration DUE_MAX = Duration.ofMinutes(1);
 
     private static final int FAILURE_MAX = 900;
@@ -62,7 +66,9 @@ final class OutboxTable {
         return host.clock().millis();
     }
 
-    /** Returns the id for the rows of a caller's transaction. The database's clock orders those of all nodes. */
+    /**
+     * Returns a new batch id for a caller's transaction. It uses the database's clock, so ids of all nodes are ordered.
+     */
     String newBatch(Connection connection) throws SQLException {
         return RowId.newBatch(Dialect.of(connection).micros(connection));
     }
@@ -129,7 +135,10 @@ final class OutboxTable {
                 now + DUE_MAX.toMillis());
     }
 
-    /** Records an attempt as being in doubt, or returns false if the row is gone, dead or has another key. */
+    /**
+     * Records the start of an attempt, whose outcome is in doubt until it ends. Returns false if the row is gone, is a
+     * dead letter or has a new idempotency key.
+     */
     boolean beginAttempt(Row row) {
         long now = now();
         return connections.update(
@@ -163,7 +172,10 @@ final class OutboxTable {
                 row.keyNumber());
     }
 
-    /** Postpones a row that waits for another, so that it does not crowd the scan. A row that is not due stays. */
+    /**
+     * Postpones a row that waits for a predecessor, so that it does not crowd the scan for due rows. A row that is not
+     * due is left unchanged.
+     */
     void hold(Row row, RowId predecessor, Duration delay) {
         long now = now();
         connections.update(
@@ -189,7 +201,9 @@ final class OutboxTable {
                 row.keyNumber());
     }
 
-    /** Makes a dead letter due. It gets a new key, because the cluster keeps the refusal under the old one. */
+    /**
+     * Makes a dead letter due. It gets a new idempotency key, because the cluster keeps the refusal under the old one.
+     */
     boolean revive(RowId id) {
         return connections.update(
                 "update muster_outbox set due = ?, failure = null, doubt_since = 0, doubts = 0,"

@@ -40,7 +40,9 @@ final class Relay {
     private final LongAdder relayed;
     private final LongAdder refused;
 
-    /** Delivered rows that the database has failed to delete. No attempt begins while it fails, so they are few. */
+    /**
+     * The delivered rows whose deletion has failed. They are few, because no attempt begins while the database fails.
+     */
     private final Set<RowId> undeleted = ConcurrentHashMap.newKeySet();
 
     private volatile boolean stopped;
@@ -82,7 +84,8 @@ final class Relay {
                 all = deliver(row);
             }
         }
-        // A successor that commits after this query does not find the deleted rows, so none is missed.
+        // Look for successors after the deletions. One that commits later no longer finds the deleted rows and does not
+        // wait, so none is missed.
         reached.forEach(
                 target -> order.successor(page.getFirst().id().batch(), target).ifPresent(released));
         return all;
@@ -130,7 +133,10 @@ final class Relay {
         return false;
     }
 
-    /** Another attempt may still reach the cluster. The key is then needed, and stays for its window. */
+    /**
+     * Deletes a row and schedules the release of its idempotency key. Returns false if another attempt may still reach
+     * the cluster; the key must then stay for its window.
+     */
     private boolean deleteAndRelease(Row row, Starts.Created created) {
         boolean alone = table.deleteAfterOnlyAttempt(row);
         if (alone) {

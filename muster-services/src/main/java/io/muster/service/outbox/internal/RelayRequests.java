@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Tells a member of a batch that a client has written. If the request is lost, the singleton finds the batch later. */
+/**
+ * Asks a member to relay a batch that a client has written. If the request is lost, the outbox's singleton finds the
+ * batch in a later scan.
+ */
 final class RelayRequests {
     private static final String TOPIC = "muster.outbox.relay";
 
@@ -32,7 +35,7 @@ final class RelayRequests {
             // One member for each client, so that its batches mostly arrive in their order.
             String member = members.get(Math.floorMod(node.id().hashCode(), members.size()))
                     .id();
-            // The wait bounds the open requests by the number of workers.
+            // Wait for the answer, so that each worker has at most one open request.
             var unused = Waits.doneUninterruptibly(
                     node.host(),
                     node.requests().send(member, TOPIC, batch.getBytes(StandardCharsets.UTF_8), Driver.IDLE),

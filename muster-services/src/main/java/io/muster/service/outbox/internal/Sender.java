@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes one attempt at the effect of a row, and classifies the outcome. This class is thread-safe. */
 final class Sender {
-    /** These describe the configuration of one node, so another node may succeed. */
+    /** The error codes that concern the configuration of one node. They are not final: another node may succeed. */
     private static final Set<String> FAULTS_OF_A_NODE =
             Set.of(ServiceCodes.NOT_ENABLED, ServiceCodes.OTHER_SHARD_COUNT, ServiceCodes.NO_SUCH_SHARD_GROUP);
 
@@ -114,7 +114,10 @@ final class Sender {
         return clients.workflows().get().workflows();
     }
 
-    /** A signal waits for a start that is a dead letter, or whose transaction has overlapped its own. */
+    /**
+     * Sends a signal. If the execution does not exist and its start is still in the outbox, the signal waits. That
+     * happens if the start is a dead letter, or if the two transactions have overlapped.
+     */
     private Result signal(RowAction.Signal signal, Row row) {
         Runnable send = () -> workflows()
                 .deliverSignal(signal.type(), signal.key(), signal.name(), signal.value(), row.idempotencyKey());

@@ -7,7 +7,10 @@ package io.muster.service.outbox.internal;
  * @param name the {@linkplain RowAction#target name} of the target
  */
 record Target(String kind, String name) {
-    /** Returns the SQL condition on the kind of all rows for this target. An entity may have an execution's name. */
+    /**
+     * Returns the SQL condition for the kinds of rows that address this target. The name is not enough, because an
+     * entity and an execution may have the same one.
+     */
     String kinds() {
         return switch (kind) {
             case "tell" -> "kind = 'tell'";

@@ -12,7 +12,10 @@ final class TargetOrder {
     /** The failure of a signal whose execution a later batch starts. It takes the signal's batch out of the order. */
     static final String LATER_START = "the start of its execution is in a later transaction of the outbox";
 
-    /** No index has the target, so the search for a successor is bounded. The singleton finds a more distant one. */
+    /**
+     * How many rows the search for a successor reads, because the target is not indexed. The scan for due rows finds a
+     * more distant successor.
+     */
     private static final int LOOKAHEAD = 1000;
 
     private final Connections connections;
@@ -25,7 +28,8 @@ final class TargetOrder {
 
     /** Returns a row of an earlier batch that must take effect before a row. */
     Optional<RowId> predecessor(Row row) {
-        // Given a condition on "head" alone, PostgreSQL reads the whole table for each row that has a predecessor.
+        // The CASE makes the condition depend on both rows. With a condition on "head" alone, PostgreSQL reads the
+        // whole table for each row that has a predecessor.
         return connections
                 .query(
                         "select batch, seq from muster_outbox o where cluster_name = ? and batch < ? and target = ?"

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the relay for batches, each on one thread at a time. It has threads only while there is work. A batch that finds
- * no room here stays in the table, where the singleton finds it. This class is thread-safe.
+ * Runs the relay for batches, each on one thread at a time. It has threads only while there is work. If its queue is
+ * full, a batch stays in the table, where the scan for due rows finds it. This class is thread-safe.
  */
 final class Workers {
     private static final int THREADS_MAX = 32;
@@ -28,7 +28,7 @@ final class Workers {
     private static final int BATCHES_MAX = 10_000;
     private static final Duration FIRST_LOOK = Duration.ofMillis(20);
 
-    /** The singleton is as fast as a longer interval. */
+    /** The longest interval of polling for a watched batch. Beyond it, the scan for due rows is just as fast. */
     private static final Duration LOOK_MAX = Duration.ofSeconds(1);
 
     private final Host host;
@@ -45,7 +45,7 @@ final class Workers {
 
     private record Watch(long at, Duration interval) {}
 
-    /** Creates the workers of a relay, which returns whether it has found rows of a batch. */
+    /** Creates the workers. {@code relay} relays one batch, and returns whether it has found rows. */
     Workers(Host host, Predicate<String> relay) {
         this.host = host;
         this.relay = relay;
@@ -56,7 +56,10 @@ final class Workers {
         watcher.start(this::look);
     }
 
-    /** Relays a batch soon. If that is under way, it is repeated, because it may have looked before the commit. */
+    /**
+     * Queues a batch for the relay. A batch that is being relayed is queued again, because that run may have read the
+     * table before the commit.
+     */
     void submit(String batch) {
         add(waiting, batch);
     }

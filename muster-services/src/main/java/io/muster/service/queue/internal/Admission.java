@@ -1,7 +1,7 @@
 package io.muster.service.queue.internal;
 
 /**
- * What an execution has to do with a queue.
+ * How an execution relates to a queue.
  *
  * @param claim its queue, and the key and priority that its activities and children inherit
  * @param scope what holds the permit
@@ -18,7 +18,10 @@ public record Admission(Claim claim, Scope scope, long order) {
         INHERITED
     }
 
-    /** Returns whether the execution runs under a permit of a queue, so that its steps would wait for it in vain. */
+    /**
+     * Returns whether the execution already runs under a permit of this queue. Its steps must then not wait for another
+     * one, which might never come.
+     */
     public boolean covers(String queue) {
         return scope != Scope.JOB && claim.queue().equals(queue);
     }

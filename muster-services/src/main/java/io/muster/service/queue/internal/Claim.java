@@ -11,10 +11,10 @@ import io.muster.service.sharding.internal.ShardId;
  * @param priority higher ones go first
  */
 public record Claim(String queue, int home, String key, int priority) {
-    /** What a queue's name is hashed with, in the place of a type, to find its home. Stored data depends on it. */
+    /** The type name that is hashed with a queue's name to find its home shard. Stored data depends on it. */
     public static final String HOME_TYPE = "muster queue";
 
-    /** Shares the texts, because a backlog has many claims with the same ones. */
+    /** Interns the strings, because many claims of a backlog have the same ones. */
     public Claim {
         queue = queue.intern();
         key = key.intern();

@@ -27,10 +27,10 @@ final class Dispatcher {
     /** The tickets that have a permit. */
     final TreeSet<TicketId> holders = new TreeSet<>();
 
-    /** The rows of the credits that have not returned. */
+    /** The rows of {@code QueueState} that count the spent rate credits that have not returned yet. */
     final TreeSet<QueueState.Spent> spent = new TreeSet<>();
 
-    /** The credits of the whole queue that are granted, or have not returned. */
+    /** The rate credits of the whole queue that are in use: granted, or spent and not returned yet. */
     long credits;
 
     private @Nullable QueueLimits limits;
@@ -52,7 +52,7 @@ final class Dispatcher {
         }
     }
 
-    /** Changes what is known of a key. */
+    /** Updates the entry of a queue key, and its membership in {@code eligible}. */
     void change(String name, Consumer<Key> change) {
         Key key = keys.computeIfAbsent(name, Key::new);
         if (!key.waiting.isEmpty()) {

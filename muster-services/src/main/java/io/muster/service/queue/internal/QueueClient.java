@@ -104,13 +104,13 @@ public final class QueueClient implements Queues {
             return;
         }
         int capacity = require(queue).limits().capacity();
-        // Each key with waiting work takes room in the home.
+        // Each queue key with waiting work takes space in the queue's home shard.
         client.checkRoom(home(queue), 0);
         long left = capacity - load(queue).waiting() - more;
         if (left < 0) {
             throw new OverloadedException(limitOf(queue) + " (capacity " + capacity + ")", Driver.IDLE, null);
         }
-        // Other nodes admit work too, so each relies on a small share of a large room only.
+        // Other nodes admit work too, so this node caches only 1 % of the free capacity, and only if that is large.
         rooms.put(queue, new Room(new AtomicLong(left < 10_000 ? 0 : left / 100), Waits.deadline(host, Driver.IDLE)));
     }
 
@@ -133,7 +133,10 @@ public final class QueueClient implements Queues {
         return settings;
     }
 
-    /** The leader of the home may not have written this node's configuration yet. */
+    /**
+     * Returns the stored settings of a queue, or else this node's configured ones, which the leader of the home shard
+     * may not have stored yet.
+     */
     private QueueState.@Nullable Settings settings(String queue) {
         client.requireLevel2(home(Names.checkQueue(queue)), "a queue");
         QueueState.Settings stored = client.read(home(queue), Consistency.LINEARIZABLE, SETTINGS, queue);

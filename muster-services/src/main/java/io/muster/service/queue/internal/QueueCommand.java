@@ -23,11 +23,14 @@ public sealed interface QueueCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Delete(String queue) implements QueueCommand {}
 
-    /** Adds a ticket, unless it is known. After a recovery, {@code granted} reports a permit that the home has lost. */
+    /**
+     * Adds a ticket, unless it is known. After a recovery, {@code granted} reports a permit that the queue's home shard
+     * has lost.
+     */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Offer(TicketId id, Claim claim, long order, boolean granted) implements QueueCommand {}
 
-    /** Reports that the holder of a rated permit has begun. */
+    /** Reports that the holder of a permit that counts against a rate has begun. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Begun(TicketId id) implements QueueCommand {}
 

@@ -31,14 +31,17 @@ import org.jspecify.annotations.Nullable;
  * arrive.
  */
 public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Reply> {
-    /** The part as clients and other parts name it. The shards declare {@link #part}. */
+    /**
+     * The descriptor by which clients and other parts address this part. It sends no grants; the shards use {@link
+     * #part}.
+     */
     static final ShardPart<QueueState, QueueCommand, QueueCommand.Reply> PART = part((context, target, grants) -> {});
 
     static final int QUEUES_MAX = 200;
 
     private static final int GRANTS_PER_ENTRY = 1000;
 
-    /** Credits return in this many steps a period, which bounds the rows and the ticks of a rate. */
+    /** The number of times per period at which credits return. It bounds the rows and the ticks of a rate. */
     private static final int STEPS_PER_PERIOD = 50;
 
     private final Grant.Sender sender;
@@ -191,7 +194,8 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         }
         settings.put(queue, next);
         Dispatcher dispatcher = dispatchers.get(queue);
-        // A credit of a rate for a day must not hold up the rate for a second that replaces it.
+        // Reschedule spent credits for the new rate: those of a daily rate must not block a per-second rate that
+        // replaces it.
         for (Spent row : dispatcher == null ? List.<Spent>of() : List.copyOf(dispatcher.spent)) {
             Rate rate = row.key() == null ? next.limits().rate() : next.limits().keyRate();
             if (rate == null || row.until() > returnTime(rate, context)) {
@@ -267,7 +271,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         if (dispatcher == null || !dispatcher.hasTickets(claim.key())) {
             turns.remove(claim.lane());
         } else if (ticket.phase() != Phase.WAITING) {
-            // A key that began to wait while this work ran goes first.
+            // Move this queue key to the back, so that a key that began to wait while the work ran goes first.
             turns.put(claim.lane(), turn.next());
         }
         dispatch(claim.queue(), context);
@@ -309,7 +313,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         queues.forEach(queue -> dispatch(queue, context));
     }
 
-    /** Repeats all grants. A shard that has lost one takes it, and one that has lost the work releases it. */
+    /** Repeats all grants. A shard that has lost a grant accepts it, and a shard that has lost the work releases it. */
     @Override
     public void recovered(long floor, PartContext<QueueCommand> context) {
         for (Dispatcher dispatcher : dispatchers.values()) {

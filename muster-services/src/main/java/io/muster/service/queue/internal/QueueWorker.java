@@ -33,7 +33,10 @@ final class QueueWorker implements PartWorker {
         leader.onEnd(() -> report(Set.of()));
     }
 
-    /** A declared queue stands still only because of the work that holds its slots, and that reports itself. */
+    /**
+     * Reports the given undeclared queues as stalled. A declared queue needs no report: it stalls only because of the
+     * work that holds its slots, and that work reports its own stall.
+     */
     private synchronized void report(Set<String> queues) {
         Map<String, DueWork> next = new TreeMap<>();
         for (String queue : leader.active() ? queues : Set.<String>of()) {

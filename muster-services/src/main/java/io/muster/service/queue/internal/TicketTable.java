@@ -14,11 +14,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tickets of one shard's work. The backlog of a queue stays here, spread over all shards. The home of the queue
- * sees only the best tickets of each lane, so a long backlog neither fills that shard nor delays another key's letters.
+ * The tickets of one shard's work. The backlog of a queue stays in these tables, spread over all shards.
+ *
+ * <p>The queue's home shard, which grants the permits, is offered only the best tickets of each lane (one key in one
+ * queue). A long backlog therefore neither fills that shard nor delays the messages for another key.
  */
 public final class TicketTable {
-    /** The tickets of a lane that wait at the home. They must last for a round trip of letters. */
+    /** How many tickets of a lane are offered to the home shard at a time. They must last for a round trip to it. */
     static final int WINDOW = 64;
 
     private final Table<Step, Ticket> tickets;
@@ -38,7 +40,7 @@ public final class TicketTable {
         BACKLOG,
         OFFERED,
         GRANTED,
-        /** It has a rated permit, and has not reported that it has begun. */
+        /** The ticket has a permit that counts against a rate, and its holder has not reported its start. */
         GRANTED_RATED,
         BEGUN_RATED
     }
@@ -59,7 +61,10 @@ public final class TicketTable {
             return phase != Phase.BACKLOG && phase != Phase.OFFERED;
         }
 
-        /** Returns whether the permit allows a leader to begin. A rated one allows only one start. */
+        /**
+         * Returns whether the leader with the given token may begin the work. A permit that counts against a rate
+         * allows only one start, so a later leader cannot use it.
+         */
         public boolean admits(long leader) {
             return phase == Phase.GRANTED || (granted() && token == leader);
         }
@@ -69,7 +74,7 @@ public final class TicketTable {
         }
     }
 
-    /** The work of one queue in one shard; {@code oldest} is a log time, or 0. */
+    /** The work of one queue in one shard. {@code oldest} is the log time at which the longest wait began, or 0. */
     record Load(long waiting, long running, long oldest) {
         static final Load NONE = new Load(0, 0, 0);
 
@@ -206,7 +211,8 @@ public final class TicketTable {
     public boolean grant(Grant grant, ShardId home, PartContext<?> context) {
         Ticket ticket = tickets.find(Step.of(grant.id()));
         if (ticket == null || !ticket.id().equals(grant.id())) {
-            // The release is on its way, unless a recovery has lost it or the ticket.
+            // The ticket is gone. Release the permit again, because a recovery may have lost the first release or the
+            // ticket.
             context.send(QueueState.PART, home, new QueueCommand.Release(grant.id(), false));
             return false;
         }
@@ -246,7 +252,7 @@ public final class TicketTable {
         }
     }
 
-    /** Repeats the offers, which the homes may have lost, and draws later numbers above a floor. */
+    /** Repeats the offers, which the home shards may have lost, and numbers new tickets above {@code floor}. */
     public void recovered(long floor, PartContext<?> context) {
         numbers.set(Math.max(numbers.value(), floor));
         for (Step step : steps) {

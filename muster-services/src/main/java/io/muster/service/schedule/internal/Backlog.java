@@ -26,7 +26,7 @@ record Backlog(
         @Nullable Instant toRun) {
     private static final Duration SKIP_AFTER = Duration.ofSeconds(5);
 
-    /** Bounds the work for one record; a longer backlog gets several. */
+    /** The most skipped occurrences in one record. It bounds the work; a longer backlog gets several records. */
     private static final int COUNT_MAX = 1_000_000;
 
     /** Returns the first occurrence that has no record. */

@@ -79,7 +79,7 @@ final class Deletions {
     }
 
     private Duration step() {
-        // The copy precedes the read, which is therefore newer than each of these registrations.
+        // Copy the watches before the read, so that the read is newer than each of these registrations.
         List<Watch> all = due.getAndSet(false) ? List.copyOf(watches) : List.of();
         if (!all.isEmpty()) {
             try {

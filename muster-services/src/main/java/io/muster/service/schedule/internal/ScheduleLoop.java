@@ -25,7 +25,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Runs one schedule for one tenure. It records each run in the log before it starts and after it ends. */
+/**
+ * Runs one schedule while this node holds its lock. It records each run in the log before it starts and after it ends.
+ */
 final class ScheduleLoop {
     private static final int ATTEMPTS_MAX = 3;
     private static final int DETAIL_MAX = 300;
@@ -77,7 +79,7 @@ final class ScheduleLoop {
 
     void run() throws InterruptedException {
         tenure.onCancel(registration.changed()::signal);
-        // Declaring the stored times changes nothing, and tells the log time.
+        // Declare the times that are already stored, if any. That changes nothing, but the reply has the log time.
         String times = group.read(() -> table.progress(name).map(TaskTable.Progress::times))
                 .orElse(schedule.toString());
         if (!write(new TaskCommand.Declare(name, token, times))) {
@@ -178,7 +180,10 @@ final class ScheduleLoop {
         }
     }
 
-    /** The entries that a recovery has lost may have used all the usual attempts. */
+    /**
+     * Returns the number of a run's first attempt. For a run that was due before a recovery, it starts above the usual
+     * attempts, which the lost entries may have used.
+     */
     private static int firstAttempt(long time, View view) {
         return time < view.recoveredAt() ? ATTEMPTS_MAX + 1 : 1;
     }
@@ -209,7 +214,7 @@ final class ScheduleLoop {
         Backlog backlog = Backlog.of(
                 schedule, first, now, Instant.ofEpochMilli(view.control().resumed()));
         boolean recorded = backlog.count() == 0 || skip(first, backlog);
-        // Without another look at the clock, so that a schedule that is faster than a write still runs.
+        // Do not read the clock again, so that a schedule whose period is shorter than a write still runs.
         if (recorded && backlog.toRun() != null && !tenure.cancelled()) {
             long time = backlog.toRun().toEpochMilli();
             execute(new TaskCommand.Run(time, firstAttempt(time, view), false));

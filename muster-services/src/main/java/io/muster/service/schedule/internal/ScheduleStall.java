@@ -10,14 +10,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads from the records of a schedule whether it makes progress. They outlast its holder. */
+/** Tells from the run records of a schedule whether it makes progress. The records survive a change of holder. */
 final class ScheduleStall {
     private ScheduleStall() {}
 
     /** Returns the stall of the schedule with a stored name, if it has one. */
     static Optional<Stall> of(TaskTable table, String name, ScheduleService.Registration registration, Instant now) {
         String subject = "schedule " + Namespace.plain(name);
-        // A failed backup is a problem of its own.
+        // Ignore paused schedules and Muster's own. A failed backup is reported as a separate problem.
         if (table.control(name).paused() || Namespace.plain(name).startsWith("muster-")) {
             return Optional.empty();
         }

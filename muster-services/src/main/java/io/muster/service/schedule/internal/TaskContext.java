@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** What user code sees of the tenure in which it runs. */
+/** The context that user code gets while this node holds the lock of its singleton or schedule. */
 class TaskContext implements SingletonContext {
     private final Tenure tenure;
 
@@ -44,7 +44,7 @@ class TaskContext implements SingletonContext {
         } catch (Throwable e) {
             return UserFailures.unlessCrash(e);
         } finally {
-            // User code may leave the flag set; the tenure knows whether the interrupt was Muster's.
+            // Clear an interrupt flag that user code has left set. The tenure records whether Muster interrupted it.
             Thread.interrupted();
         }
     }

@@ -121,7 +121,7 @@ final class TaskTable {
         });
     }
 
-    /** Notes the time of a command of the group, and a recovery before it. */
+    /** Records the log time of a command of the group, and any recovery that preceded the command. */
     void advanceTo(ApplyContext context) {
         logTime = context.time();
         recoveries.record(context);
@@ -189,7 +189,7 @@ final class TaskTable {
         return new CoordinationReply.Done(now);
     }
 
-    /** A repetition of the run that has begun is accepted; a delayed copy of any other run is not. */
+    /** Records the start of a run. It accepts a repeated start of the current run, but no delayed start of another. */
     private CoordinationReply start(String name, Progress progress, Run run, long now) {
         Run running = progress.running();
         Control control = control(name);
@@ -248,7 +248,7 @@ final class TaskTable {
 
     private CoordinationReply trigger(String name, ApplyContext context) {
         Control control = control(name);
-        // A request from before a recovery is skipped, so a new one must not count as that one.
+        // A trigger from before a recovery will be skipped, so a new trigger must not be merged with it.
         boolean pending = control.triggered() != 0 && control.triggered() >= recoveries.millis();
         long time = pending ? control.triggered() : now(context);
         return change(name, new Control(control.paused(), control.resumed(), time), context);
@@ -264,7 +264,7 @@ final class TaskTable {
     }
 
     void vacated(String name, ApplyContext context) {
-        // The timer is also what lists a singleton that has lost its last candidate.
+        // A singleton gets the timer even without state, because vacatedSingletons() lists it by that timer.
         boolean listed = tables.level() >= Levels.RATES_AND_TASKS && Namespace.SINGLETON.contains(name);
         if (listed || exits.find(name) != null || schedules.find(name) != null || controls.find(name) != null) {
             abandoned.set(name, context.time().plus(ABANDONED_AFTER));

@@ -4,9 +4,12 @@ import io.muster.Host;
 import io.muster.service.internal.Waits;
 import java.time.Duration;
 
-/** Keeps work that is suspected of ending the JVM apart from all other inherited work on this node. */
+/**
+ * Keeps work that is suspected of crashing the JVM from running together with other inherited work on this node. Work
+ * is inherited if it became ready under an earlier leader of its shard.
+ */
 final class AttemptGate {
-    /** Long work must not hold up the others for ever. */
+    /** How long work waits to run apart from other work, so that long work does not block the rest forever. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration POLL = Duration.ofMillis(25);

@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Remembers for {@code muster.idempotency.window} that an execution was deleted. The outbox releases the key of a row
- * whose execution refuses a repetition, and needs this record once that execution is gone. This class is thread-safe.
+ * Remembers for {@code muster.idempotency.window} that an execution was deleted. The outbox releases a row's
+ * idempotency key early if the execution itself refuses a repeated start, so it needs this mark once that execution is
+ * gone. This class is thread-safe.
  *
  * <p>A mark is an idempotency key of the execution's shard, so it is counted and expires like any other.
  */
 public final class DeletionMarks {
-    /** No key is released below this level. */
+    /** Stores the marks. A shard below {@code Levels.EVICTION} releases no idempotency key, so it needs no marks. */
     private final Shards shards;
 
     private volatile boolean enabled;
@@ -31,7 +32,7 @@ public final class DeletionMarks {
     public void mark(ShardId shard, String type, String key) {
         if (enabled && shards.level(shard, Levels.EVICTION) >= Levels.EVICTION) {
             String mark = markOf(type, key);
-            // Removes the record of a question, or an earlier mark, which would expire too soon.
+            // First remove the key that isTaken() or an earlier mark may have left, which would expire too soon.
             shards.call(shard, new ShardCommand.ReleaseKeys(List.of(mark)), shards.options());
             shards.call(
                     shard,
@@ -42,7 +43,7 @@ public final class DeletionMarks {
 
     /**
      * Returns whether an execution with this key was deleted within the window, and nothing would refuse a start under
-     * the given idempotency key. That key is then spent. The question takes a write and a key.
+     * the given idempotency key. That idempotency key is then spent. The check costs a write and stores a key.
      */
     public boolean isUnguarded(ShardId shard, String type, String key, String idempotencyKey) {
         return shards.level(shard, Levels.EVICTION) >= Levels.EVICTION
@@ -51,7 +52,8 @@ public final class DeletionMarks {
     }
 
     /**
-     * A taken key refuses this command, which no one else sends. Otherwise the key stays as the record of a question.
+     * Returns whether an idempotency key is taken, by sending under it a command that no one else sends. A taken key
+     * causes a conflict. A free key stays stored as the record of this check.
      */
     private boolean isTaken(ShardId shard, String key) {
         try {

@@ -1,6 +1,6 @@
 package io.muster.service.sharding.internal;
 
-/** The rows of a part that give way to new work in a full shard. The shard uses them from command level 4 on. */
+/** The rows of a shard part that a full shard evicts to make room for new work, from command level 4 on. */
 public interface FinishedWork {
     /**
      * Returns the usage of the shard. Its cost does not depend on the number of rows.

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Compares the heap with what full shards and idempotency keys would take. */
 final class HeapCheck {
-    /** The measured heap for each counted byte of the smallest rows. */
+    /** The measured heap bytes for each byte that counts against a shard's limit, with the smallest rows. */
     private static final double HEAP_PER_BYTE = 1.47;
 
     private HeapCheck() {}
@@ -30,7 +30,7 @@ final class HeapCheck {
                 + " MiB. Finished work fills the shards over time: raise the heap, or lower muster.shard.max-bytes");
     }
 
-    /** With placement, the first voters share the replicas. */
+    /** Returns how many shards this node is expected to hold. With placement, the initial voters share the replicas. */
     private static int held(MusterConfig config, int shards) {
         int nodes = config.peers().bootstrapExpect();
         return config.get(ClusterKeys.PLACEMENT_ENABLED) && nodes > 0

@@ -13,10 +13,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Carries the letters of one shard to their targets while this node leads it, one batch at a time for each target. */
+/**
+ * Delivers the letters (commands for other shards) of one shard while this node leads it, one batch at a time for each
+ * target.
+ */
 final class OutboxRelay {
     private static final int BATCH_BYTES_MAX = 256 << 10;
-    /** More than a command adds to its letters. It is half of the smallest {@code muster.limits.command-size}. */
+    /**
+     * An upper bound on what a command adds to its letters. It is half the smallest {@code muster.limits.command-size}.
+     */
     private static final int COMMAND_OVERHEAD = 512;
 
     private final Shards shards;
@@ -116,12 +121,12 @@ final class OutboxRelay {
         }
     }
 
-    /** Takes the target's answer into account. Returns why it shows no progress, or null. */
+    /** Updates a route with the target's answer. Returns why the relay has made no progress, or null. */
     private static @Nullable String evaluate(Route route, CompletableFuture<ShardReply> answer) {
         if (answer.isCompletedExceptionally()) {
             Throwable failure = answer.exceptionNow();
             if (failure instanceof CommandRejectedException) {
-                // The target's leader has a smaller limit than this node.
+                // The target's leader has a smaller muster.limits.command-size than this node.
                 route.batchBytes = Math.max(COMMAND_OVERHEAD, route.batchBytes / 2);
             }
             return String.valueOf(failure.getMessage());

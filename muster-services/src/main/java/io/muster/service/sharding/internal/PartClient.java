@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller's typed access to one part in all shards. This class is thread-safe.
+ * A caller's typed access to one {@code ShardPart} in all shards. This class is thread-safe.
  *
  * @param <P> the part's state in one shard
  * @param <C> the sealed type of its commands
@@ -60,7 +60,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     private void awaitReadable(ShardId shard) {
         if (node().config().client()) {
-            // With too many shards in its configuration, it would wait for a leader that never comes.
+            // A client that is configured with too many shards would wait for a leader that never comes.
             verify(shard.group());
         }
         shards.awaitReplay(shard, options().timeout());
@@ -75,13 +75,16 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         }
     }
 
-    /** Returns what a shard holds, wherever it is. Below command level 4 it has only the size of a local replica. */
+    /**
+     * Returns the usage of a shard, wherever it is. Below command level 4, the result has only the size of the local
+     * replica.
+     */
     public ShardUsage usage(ShardId shard, Consistency level) {
         awaitReadable(shard);
         return shards.usages().read(shard, level);
     }
 
-    /** Returns whether a shard has room for this much within a reserve of an eighth beyond its limit. */
+    /** Returns whether a shard has room for {@code bytes} if it may exceed its limit by an eighth. */
     public boolean hasReserve(ShardId shard, long bytes) {
         return shards.hasRoom(shard, bytes - shards.maxBytes() / 8, options().timeout());
     }
@@ -98,7 +101,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.level(shard, level) >= level;
     }
 
-    /** Returns whether a shard has command level 2, after a wait of some seconds if this node has just begun to ask. */
+    /** Returns whether a shard has command level 2. This node's first calls wait some seconds for the upgrade. */
     public boolean awaitLevel2(ShardId shard) {
         return awaitLevel(shard, Levels.JOBS_AND_RETRIES);
     }
@@ -132,7 +135,9 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return call(shard, command, null, options);
     }
 
-    /** Like the other {@code call}, with a context that a repetition need not repeat. It needs command level 2. */
+    /**
+     * Like the other {@code call}, with a context that may differ when the call is repeated. It needs command level 2.
+     */
     public R call(ShardId shard, C command, CallContexts.@Nullable Values context, WriteOptions options) {
         shards.verify(shard.group(), options.timeout());
         return part.reply(
@@ -176,7 +181,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 .read(shard, level, query, argument, node().config().calls().readTimeout());
     }
 
-    /** Waits until a query returns a value, wherever the shard is, and returns empty at the limit. */
+    /** Waits until a query returns a value, wherever the shard is. Returns empty on timeout. */
     public <A, T> Optional<T> await(ShardId shard, ShardQuery<A, T> query, A argument, Duration limit)
             throws InterruptedException {
         return Blocking.during(() -> shards.queries().await(shard, query, argument, limit));

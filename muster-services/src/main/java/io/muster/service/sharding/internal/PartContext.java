@@ -5,7 +5,7 @@ import io.muster.service.internal.CallContexts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a part can use while it applies one command.
+ * What a {@code ShardPart} can use while it applies one command.
  *
  * @param <C> the sealed type of the part's commands
  */
@@ -16,15 +16,18 @@ public interface PartContext<C> {
     /** Returns this shard. */
     ShardId shard();
 
-    /** Returns the current token. Work that became ready under another token than its leader's is inherited. */
+    /**
+     * Returns the fencing token of the shard's current leader. Work that became ready under another token is called
+     * inherited.
+     */
     long token();
 
     /** Returns the shard's command level. Apply must keep the behavior of each released level for its entries. */
     int level();
 
     /**
-     * Returns whether the shard holds at least the {@code muster.shard.max-bytes} of its latest leader, after it has
-     * evicted the {@link FinishedWork} that may go.
+     * Evicts {@link FinishedWork} as needed and allowed, and returns whether the shard still holds at least the {@code
+     * muster.shard.max-bytes} of its latest leader.
      */
     boolean full();
 

@@ -4,7 +4,7 @@ import io.muster.service.internal.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deterministic half of a part in one shard.
+ * The deterministic state machine of a {@code ShardPart} in one shard.
  *
  * @param <C> the sealed type of the commands
  * @param <R> the type of the replies
@@ -19,7 +19,7 @@ public interface PartLogic<C, R> {
     /** Fires the part's due timers, at most {@link Timers#PER_TICK} of each set. */
     void tick(PartContext<C> context);
 
-    /** Returns the rows that give way in a full shard, or null. At most one part has some. */
+    /** Returns the rows that a full shard may evict, or null. At most one part has such rows. */
     default @Nullable FinishedWork finished() {
         return null;
     }

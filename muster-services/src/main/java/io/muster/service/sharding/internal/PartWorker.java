@@ -5,6 +5,9 @@ public interface PartWorker {
     /** Receives a notice from {@link PartContext#wakeWorker}. It may be old, and must be handled without waiting. */
     void notice(Object notice);
 
-    /** Starts whatever the state wants and is not running. Called at the start, after lost notices and every second. */
+    /**
+     * Starts the work that the state calls for and that is not running. It is called at the start, after lost notices,
+     * and every second.
+     */
     void scan();
 }

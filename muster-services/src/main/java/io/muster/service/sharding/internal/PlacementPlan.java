@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the last one stopped.
  *
  * <p>The order is: finish a move, restore the number of healthy replicas, spread over zones, even out the replicas,
- * even out the leaders. While a node is unreachable within its grace, only the first two happen.
+ * even out the leaders. While a node has been unreachable for less than {@code muster.placement.grace}, only the first
+ * two happen.
  */
 final class PlacementPlan {
     private final Map<String, Node> nodes = new TreeMap<>();
@@ -92,7 +93,7 @@ final class PlacementPlan {
         return node != null && node.state() == state;
     }
 
-    /** Returns whether no member is expected back or lacks placement. */
+    /** Returns whether no member is temporarily unavailable or runs without placement. */
     boolean calm() {
         return in(NodeShards.State.UNAVAILABLE).isEmpty()
                 && in(NodeShards.State.DISABLED).isEmpty();
@@ -138,7 +139,7 @@ final class PlacementPlan {
                     .min(Comparator.comparingLong((String id) -> inZoneOf(id, chosen))
                             .thenComparingInt(this::held)
                             .thenComparingLong(id -> ShardLayout.hash(shard.id().name(), id)))
-                    // Without a replacement, a poor replica is better than none.
+                    // Without a replacement, keep a voter that should leave: it is better than no replica.
                     .or(() -> shard.voters().stream()
                             .filter(id -> nodes.containsKey(id) && !chosen.contains(id))
                             .min(Comparator.comparing(id -> is(id, NodeShards.State.DEAD))))
@@ -208,7 +209,10 @@ final class PlacementPlan {
         return Optional.ofNullable(best);
     }
 
-    /** Every positive gain lowers the replicas that share a zone, or the spread of the nodes, so the moves end. */
+    /**
+     * Returns the benefit of moving a replica, or 0. A positive gain means fewer replicas in one zone or a more even
+     * load, so the moves terminate.
+     */
     private long gain(Shard shard, String from, String to) {
         NavigableSet<String> rest = new TreeSet<>(shard.voters());
         rest.remove(from);
@@ -221,7 +225,7 @@ final class PlacementPlan {
         return (zones << 32) + 2 * load + (from.equals(shard.leader()) ? 0 : 1);
     }
 
-    /** Returns a change of leader that brings two nodes closer to their weights. */
+    /** Returns a change of leader that brings the leader counts of two nodes closer to the ratio of their weights. */
     Optional<Handover> handover(Predicate<ShardId> skipped) {
         return shards.stream()
                 .filter(shard -> !skipped.test(shard.id()))

@@ -45,7 +45,7 @@ final class PlacementPlanner {
     private static final Duration ASK = Duration.ofSeconds(1);
     /** A long move is requested again after this time, from a fresh view. */
     private static final Duration MOVE = Duration.ofSeconds(10);
-    /** After so many requests in vain, other shards get their turn for a while. */
+    /** The number of failed requests for a move after which its shard is postponed in favor of the others. */
     private static final int TRIES = 6;
 
     /** The election timeouts for which a leaving node waits while none of its shards can move. */
@@ -73,7 +73,10 @@ final class PlacementPlanner {
     private final Map<ShardId, Long> postponed = new TreeMap<>();
     private final Map<ShardId, Integer> failures = new TreeMap<>();
 
-    /** The shards whose leaders have kept them for running work. They are asked again when no other is left. */
+    /**
+     * The shards whose leaders have refused a hand-over because work was running. They are asked again when no other
+     * hand-over is left.
+     */
     private final Set<ShardId> busy = new TreeSet<>();
 
     private volatile boolean draining;
@@ -136,8 +139,8 @@ final class PlacementPlanner {
     }
 
     /**
-     * Has this node's shards moved away if it is a temporary member, which is about to leave. Several such members may
-     * stop at once, and a shard may have its majority on them.
+     * If this node is a temporary member, which is about to leave, waits for its shards to be moved away. Several
+     * temporary members may stop at once, and they may form the majority of a shard.
      */
     void vacate() {
         if (!shards.placed() || !PermanentMembers.isTemporary(node.config())) {
@@ -237,7 +240,10 @@ final class PlacementPlanner {
                 bytes);
     }
 
-    /** A node that is starting its services has no planner yet, but already takes the reports of leaders. */
+    /**
+     * Returns whether a member runs without placement. It probes the topic for the reports of leaders, which a starting
+     * node serves before it has a planner.
+     */
     private boolean lacksPlacement(String member) {
         CompletableFuture<byte[]> answer = node.requests().send(member, "muster.placement.leaders", new byte[0], ASK);
         return Waits.doneUninterruptibly(host, answer, ASK)
@@ -353,7 +359,7 @@ final class PlacementPlanner {
         problem = found;
     }
 
-    /** Returns false if an optional move has to wait for running work. */
+    /** Carries out a move. Returns false if the move is optional and has to wait for running work. */
     private boolean carryOut(PlacementPlan.Move move, PlacementPlan plan, boolean optional) {
         PlacementPlan.Shard shard = move.shard();
         String leader = shard.leader();
@@ -394,7 +400,7 @@ final class PlacementPlanner {
                     .bytes()
                     .containsKey(shard.id().name());
         } catch (RequestException e) {
-            // Each try interrupts the shard's work, so the next one for balance waits.
+            // Each attempt interrupts the shard's work, so delay the next rebalancing.
             settledAt = Waits.deadline(host, Waits.max(delay, AFTER_FAILURE));
             Driver.LOG.log(Level.DEBUG, () -> shard.id().name() + " was not handed over: " + e.getMessage());
             return false;

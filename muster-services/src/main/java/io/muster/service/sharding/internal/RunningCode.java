@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the activities and entity calls that run under one tenure, so that an optional hand-over interrupts none.
- * This class is thread-safe.
+ * Tracks the activities and entity calls that run under one leadership of a shard, so that an optional hand-over
+ * interrupts none. This class is thread-safe.
  */
 public final class RunningCode {
     private final Host host;
@@ -20,7 +20,7 @@ public final class RunningCode {
 
     private @Nullable Pause pause;
 
-    /** A time in which no code begins. Its {@code end} tells whether code may begin again. */
+    /** A period in which no user code begins. {@code end} completes with true if code may begin again. */
     private record Pause(CompletableFuture<Boolean> idle, CompletableFuture<Boolean> end) {}
 
     RunningCode(Host host) {
@@ -59,7 +59,7 @@ public final class RunningCode {
         }
     }
 
-    /** Returns whether some code has been running for a time. */
+    /** Returns whether some code has been running for longer than {@code time}. */
     synchronized boolean hasRunFor(Duration time) {
         Map.Entry<Thread, Long> oldest = running.firstEntry();
         return oldest != null
@@ -67,8 +67,8 @@ public final class RunningCode {
     }
 
     /**
-     * Lets no code begin, and waits until none runs. If that succeeds, none begins ever again. Otherwise the code that
-     * has waited begins, and the result is false.
+     * Blocks new code, and waits up to {@code limit} until none runs. On success, it returns true, and no code ever
+     * begins again. Otherwise it lets the blocked code begin, and returns false.
      */
     boolean closeWhenIdle(Duration limit) {
         Pause mine = new Pause(new CompletableFuture<>(), new CompletableFuture<>());

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of a shard. */
 sealed interface ShardCommand {
-    /** Draws a new token, if the entry has this term. The first one records the number of shards in the group. */
+    /**
+     * Begins a leader's work with a new fencing token, if the entry has this term. The first such command records the
+     * number of shards in the shard group.
+     */
     record Begin(
             long term,
             int shards,
@@ -43,15 +46,16 @@ sealed interface ShardCommand {
         }
     }
 
-    /** Counts an attempt at inherited work. */
+    /** Counts an attempt at inherited work, which is work that became ready under an earlier leader. */
     record Attempt(long token, String work) implements ShardCommand {}
 
     /** Takes back the attempts of a former leader, whose JVM has survived them. */
     record Withdraw(long token) implements ShardCommand {}
 
     /**
-     * Delivers consecutive letters of another shard's outbox. With {@code afterGap}, the source holds no earlier letter
-     * that the target lacks, so the target does not wait for the numbers before {@code first}.
+     * Delivers consecutive letters (commands for this shard) from another shard's outbox. With {@code afterGap}, the
+     * source holds no earlier letter that the target lacks, so the target does not wait for the numbers before {@code
+     * first}.
      */
     record Relay(
             ShardId source,

@@ -20,7 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the worker of one part can do while this node leads one shard under one token. This class is thread-safe.
+ * What the worker of one {@code ShardPart} can do while this node leads one shard under one fencing token. This class
+ * is thread-safe.
  *
  * @param <P> the part's state in one shard
  * @param <C> the sealed type of its commands
@@ -31,7 +32,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     public static final int ATTEMPTS_MAX = 6;
 
     private static final int ALONE_AFTER = 3;
-    /** More than the shard's command adds to that of a part. */
+    /** An upper bound on the bytes that {@code ShardCommand.Run} adds to a part's command. */
     private static final int RUN_OVERHEAD = 64;
 
     private final ShardTenure tenure;
@@ -45,7 +46,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         void run() throws InterruptedException;
     }
 
-    /** The permission to run inherited work; close it when the user's code has returned. */
+    /** The permission to run work inherited from an earlier leader. Close it when the user's code has returned. */
     public interface Permit extends AutoCloseable {
         @Override
         void close();
@@ -63,7 +64,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.shards().node();
     }
 
-    /** Returns the record of the progress of work that this leader runs. */
+    /** Returns a new progress tracker for work that this leader runs. */
     public DueWork track(WorkKind kind, String subject) {
         return stalls.track(node().host(), kind, subject);
     }
@@ -112,7 +113,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return !tenure.draining() && tenure.active();
     }
 
-    /** Runs an action, which must not block, when this leader ends. For one call at the worker's creation. */
+    /** Runs an action, which must not block, when this leader ends. Call it once, when the worker is created. */
     @SuppressWarnings("FutureReturnValueIgnored") // the actions only signal
     public void onEnd(Runnable action) {
         tenure.ended().thenRun(action);
@@ -209,9 +210,12 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     }
 
     /**
-     * Records an attempt at inherited work, before its code runs. After three attempts whose JVM ended the work waits
-     * until it can run alone; after six the result is empty, and the part must set the work aside. Apply must call
-     * {@link PartContext#settled} with the same name when the work has an outcome, is set aside or is removed.
+     * Records an attempt at work inherited from an earlier leader, before its code runs. After three attempts during
+     * which the JVM ended, the work waits until it can run alone. After six, the result is empty, and the part must set
+     * the work aside.
+     *
+     * <p>Apply must call {@link PartContext#settled} with the same name when the work has an outcome, is set aside or
+     * is removed.
      */
     public Optional<Permit> admit(String work) throws InterruptedException {
         String stored = part.name() + "/" + work;

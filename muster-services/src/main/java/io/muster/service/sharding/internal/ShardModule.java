@@ -152,7 +152,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         return usage;
     }
 
-    /** History that new work can evict is no problem, however much of the shard it fills. */
+    /** Reports the shards that are nearly full. History that new work can evict does not count. */
     @Override
     public void findProblems(Findings findings) {
         Shards shards = started().shards();
@@ -194,7 +194,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
     public void drain(Duration grace) {
         Started now = started();
         MusterNode node = now.shards().node();
-        // First, so that no work begins after a failure that is not recorded.
+        // Refuse work first: once the stop has begun, a failure may go unrecorded, and no work may follow it.
         now.runners().values().forEach(ShardRunner::refuseWork);
         now.shards().beginStop();
         now.planner().stop();

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Routes the notices of one shard on this node. The applier itself wakes the waiting callers, and only a leader's
- * workers cost a thread.
+ * Routes the notices of one shard on this node. The applier wakes waiting callers directly. Only the notices for a
+ * leader's workers need another thread.
  */
 record ShardNotices(Map<ShardState.ForCallers, List<Wakeup>> callers, ShardRunner runner)
         implements ScreeningSubscriber {

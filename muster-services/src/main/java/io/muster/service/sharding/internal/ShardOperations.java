@@ -14,7 +14,8 @@ import java.util.List;
 /** Implements {@link Sharding}. */
 final class ShardOperations implements Sharding {
     /**
-     * Keys count in whole units, so that a shard without rows reports 0 although a few keys remain for their window.
+     * The size of idempotency keys is rounded down to this unit, so that a shard without rows reports 0 although a few
+     * keys remain.
      */
     private static final long KEY_UNIT = 64 << 10;
 

@@ -10,10 +10,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** The replicated letters from one shard to the others, numbered for each target, and what it has received. */
+/**
+ * The replicated outbox of a shard. It holds the letters (commands for other shards), numbered for each target, and the
+ * number of the last letter received from each source.
+ */
 final class ShardOutbox {
     private static final int BATCH_LETTERS = 256;
-    /** More than the encoding adds to the body of a letter. */
+    /** An upper bound on the bytes that the encoding adds to the body of a letter. */
     private static final int LETTER_OVERHEAD = 40;
 
     private final Table<Slot, Letter> letters;
@@ -61,7 +64,7 @@ final class ShardOutbox {
         return Objects.requireNonNullElse(table.find(shard), 0L);
     }
 
-    /** Stores a letter under the next number, which is above a floor. */
+    /** Stores a letter under the next number for its target, which is always above {@code floor}. */
     void post(ShardId target, Letter letter, long floor) {
         long number = Math.max(number(sent, target), floor) + 1;
         sent.put(target, number);
@@ -80,7 +83,7 @@ final class ShardOutbox {
         }
     }
 
-    /** Passes on the letters that are next from their source, and answers with the last number received. */
+    /** Delivers the letters that are next in sequence from their source, and replies with the last number received. */
     ShardReply receive(ShardCommand.Relay relay, long now, Consumer<Letter> deliver) {
         dropLapsedHolds(now);
         if (holds.size() > 0) {
@@ -151,7 +154,10 @@ final class ShardOutbox {
         return List.copyOf(waiting.keySet());
     }
 
-    /** Returns the consecutive letters for a target that follow a number. Only a single letter can exceed the size. */
+    /**
+     * Returns the consecutive letters for a target that follow {@code after}. They exceed {@code maxBytes} only if
+     * there is just one.
+     */
     List<Letter> batch(ShardId target, long after, int maxBytes) {
         long first = next(target, after);
         List<Letter> batch = new ArrayList<>();

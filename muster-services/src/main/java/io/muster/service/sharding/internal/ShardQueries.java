@@ -34,7 +34,7 @@ final class ShardQueries {
         return queries.read(address(shard), level, query.named(), argument, limit);
     }
 
-    /** Waits until a query returns a value, and returns empty at the limit. */
+    /** Waits until a query returns a value. Returns empty on timeout. */
     <A, T> Optional<T> await(ShardId shard, ShardQuery<A, T> query, A argument, Duration limit)
             throws InterruptedException {
         return queries.await(address(shard), query.named(), argument, limit);

@@ -39,7 +39,10 @@ public final class ShardQuery<A, T> {
         return new ShardQuery<>(part, GroupQuery.of(part + "." + name, argument, result, query), value -> value);
     }
 
-    /** Returns a copy whose waiting callers {@link PartContext#wakeCallers} wakes by this key, not by the argument. */
+    /**
+     * Returns a copy whose waiting callers are woken by {@link PartContext#wakeCallers} with the key that {@code
+     * callerKey} derives from the argument. By default, the key is the argument.
+     */
     public ShardQuery<A, T> wokenBy(Function<A, Object> callerKey) {
         return new ShardQuery<>(part, named, callerKey);
     }

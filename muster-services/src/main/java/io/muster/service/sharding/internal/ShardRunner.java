@@ -23,7 +23,9 @@ final class ShardRunner {
 
     private static final Duration WHILE_LEADING = Duration.ofMillis(250);
 
-    /** After a pause in vain, the shard works for this multiple of its length before the next. */
+    /**
+     * After {@code quiesce} has timed out, the shard works for this multiple of the timeout before it is paused again.
+     */
     private static final int WORK_PER_PAUSE = 10;
 
     private final Shards shards;
@@ -100,7 +102,8 @@ final class ShardRunner {
     private Duration step() {
         Running now = running;
         if (now != null && !suspended && !eligible()) {
-            // The node has lost the group's label, and may find no node to take the shard.
+            // This node no longer has the label that the shard group requires. End the work even if no node takes the
+            // shard.
             suspend();
             resume();
         }
@@ -173,7 +176,7 @@ final class ShardRunner {
     }
 
     private boolean begin(long term) {
-        // The first shard decides the number for its whole group.
+        // Shard 0 records the number of shards for its whole group, so the others wait for it.
         if (!eligible() || (id.number() > 0 && shards.recorded(id.group()) == 0)) {
             return false;
         }
@@ -213,8 +216,8 @@ final class ShardRunner {
     }
 
     /**
-     * Lets no user code begin if all that runs ends within the hand-over timeout, and then returns true; the caller
-     * must {@link #suspend}. Otherwise the work goes on undisturbed.
+     * Blocks new user code, and waits up to the hand-over timeout for the running code to end. If it ends, the result
+     * is true, and the caller must {@link #suspend}. Otherwise the work goes on undisturbed.
      */
     boolean quiesce() {
         Running now = running;
@@ -249,7 +252,7 @@ final class ShardRunner {
         Waits.doneUninterruptibly(host, now.tenure().drain(), grace);
         now.tenure().end();
         if (now.tenure().attempted()) {
-            // The driver does this too, but the node may be about to stop.
+            // The driver also withdraws the attempts, but the node may stop before it does.
             ShardCommand withdraw = new ShardCommand.Withdraw(now.tenure().token());
             Waits.doneUninterruptibly(host, shards.submit(id, withdraw, shards.options()), Driver.IDLE);
         }

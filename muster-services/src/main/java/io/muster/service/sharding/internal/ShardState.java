@@ -19,17 +19,23 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated state of one shard: its token, its outbox, the attempts at inherited work, and all parts. */
+/**
+ * The replicated state of one shard: its fencing token, its outbox, the attempts at work inherited from earlier
+ * leaders, and the state of each {@code ShardPart}.
+ */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
-    /** The command level that the shards reach by themselves. */
+    /** The command level to which this build upgrades the shards automatically. */
     static final int LEVEL = Levels.KEPT_FAILURES;
 
-    /** Leaves room for a billion numbers in each second between two recoveries. */
+    /**
+     * The shift from a recovery's number to {@code numberFloor}. It leaves room for a billion numbers for each second
+     * between two recoveries.
+     */
     private static final int NUMBER_BITS = 30;
 
     private static final long DEFAULT_KEY_WINDOW = Duration.ofHours(24).toMillis();
 
-    /** Bounds the time of one entry, as after a change of the limit. The next entries go on. */
+    /** The most rows that one entry evicts, for example after the limit was lowered. The next entries continue. */
     private static final int EVICTIONS_PER_ENTRY = 8192;
 
     private final ShardId id;
@@ -54,7 +60,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     private final ArrayDeque<ShardOutbox.Letter> toSelf = new ArrayDeque<>();
 
-    /** The tokens of the leaders that began some work and were not heard of again. */
+    /**
+     * The tokens of the leaders that began a piece of work, and neither recorded an outcome nor withdrew the attempt.
+     */
     record Attempts(List<Long> tokens) {}
 
     /** A notice for the worker of a part. */
@@ -98,7 +106,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return LEVEL;
     }
 
-    /** A part's command is sent only after the shard has reached its level, so it is never withheld. */
+    /**
+     * Returns the command level that a command needs. The level of a part's own command is ignored, because it is sent
+     * only after the shard has reached that level.
+     */
     @Override
     public int level(ShardCommand command) {
         return switch (command) {
@@ -151,7 +162,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                     case ShardCommand.Release release ->
                         outbox.release(release.id()) ? new ShardReply.Done(0) : new ShardReply.Stale();
                 };
-        // Again, because this entry may be the upgrade.
+        // Check again, because this entry may have raised the shard to the level that handles recoveries.
         noticeRecovery(entry);
         if (currentLevel() >= Levels.EVICTION) {
             lastTime.set(now);
@@ -194,7 +205,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 : finished.usage(limit, bytes(), Math.max(now, lastTime.value()), keepsResults.value() != 0);
     }
 
-    /** Another shard may remember numbers that this one has drawn and lost, so they all continue far above those. */
+    /**
+     * Records a new recovery, and tells the parts. Another shard may remember numbers that this one has issued and
+     * lost, so all numbering continues far above them.
+     */
     private void noticeRecovery(ApplyContext entry) {
         if (currentLevel() >= Levels.JOBS_AND_RETRIES && entry.recovery() > recovery.value()) {
             recovery.set(entry.recovery());
@@ -208,12 +222,12 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return rewoundTo.value();
     }
 
-    /** Returns whether an earlier release may have led this shard at a log time. */
+    /** Returns whether a release without command level 4 may have led this shard at a log time. */
     boolean precedesLevel4(long time) {
         return level4Since.value() == 0 || time < level4Since.value();
     }
 
-    /** Returns the number above which this shard draws all numbers that other shards see. */
+    /** Returns the lower bound of all numbers that this shard issues and other shards see. Each recovery raises it. */
     private long numberFloor() {
         return recovery.value() << NUMBER_BITS;
     }
@@ -293,7 +307,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return (int) shards.value();
     }
 
-    /** Returns the next letters for a target that has confirmed a number. */
+    /** Returns the next letters for a target that has received all up to the number {@code confirmed}. */
     ShardCommand.Relay batch(ShardId target, long confirmed, int maxBytes) {
         long first = outbox.next(target, confirmed);
         boolean afterGap = currentLevel() >= Levels.JOBS_AND_RETRIES && first != confirmed + 1;

@@ -62,7 +62,7 @@ final class ShardTenure {
         level = value;
     }
 
-    /** Once this has returned false it never returns true again. */
+    /** Returns whether this node still leads the shard in this term. Once false, the result stays false. */
     boolean active() {
         if (!ended.isDone() && shards.leadingTerm(id) != term) {
             end();
@@ -74,7 +74,7 @@ final class ShardTenure {
         return draining;
     }
 
-    /** Returns whether this leader may have written an attempt. */
+    /** Returns whether this leader may have written a {@code ShardCommand.Attempt}. */
     boolean attempted() {
         return attempted;
     }
@@ -134,13 +134,13 @@ final class ShardTenure {
     }
 
     /**
-     * Writes a command that carries the token. If its outcome stays unknown the tenure ends, so the next token refuses
-     * a late copy and the next leader starts from what the state says.
+     * Writes a command that carries the token. If its outcome stays unknown, the tenure ends. The shard then refuses a
+     * late copy once it has a new token, and the next leader continues from the replicated state.
      */
     ShardReply write(ShardCommand command) throws InterruptedException {
         attempted |= command instanceof ShardCommand.Attempt;
         while (!ended.isDone()) {
-            // User code may have left the flag set.
+            // Clear an interrupt flag that user code may have left set.
             Thread.interrupted();
             try {
                 ShardReply reply = shards.call(id, command, shards.options());

@@ -18,7 +18,10 @@ final class ShardUpgrader {
                 shards.node(), "shard", ShardState.LEVEL, ServiceCodes.SHARD_LEVEL_HELD + " entities and workflows");
     }
 
-    /** Upgrades the shard of a tenure if it can, tells the tenure its level, and records what that level needs. */
+    /**
+     * Upgrades the shard of a tenure if possible, and tells the tenure its command level. From level 2 on, it also
+     * stores this node's idempotency window in the shard.
+     */
     void step(ShardTenure tenure) {
         if (tenure.level() < ShardState.LEVEL) {
             int current = shards.local(tenure.id(), ShardState::currentLevel);
@@ -40,7 +43,10 @@ final class ShardUpgrader {
         }
     }
 
-    /** From level 2 on the shard's other work does not wait for the answers of the members. */
+    /**
+     * Returns the command level that all members support. Only the check for level 2 waits for their answers, so that
+     * higher levels do not delay the shard's work.
+     */
     private int reachable(ShardTenure tenure, int current) {
         boolean level2 = current >= Levels.JOBS_AND_RETRIES
                 || excludesOldMembers(tenure)
@@ -53,12 +59,18 @@ final class ShardUpgrader {
                 : level2 ? Levels.JOBS_AND_RETRIES : 1;
     }
 
-    /** A node of command level 1 cannot join after such a recovery, so an absent member must not delay level 2. */
+    /**
+     * Returns whether a shard below level 2 has been recovered. A node of command level 1 cannot join after a recovery,
+     * so an absent member must not delay level 2.
+     */
     private static boolean excludesOldMembers(ShardTenure tenure) {
         return tenure.level() < Levels.JOBS_AND_RETRIES && Recoveries.numberOf(tenure.term()) > 0;
     }
 
-    /** All members count, because a shard may move to any of them, and all of them read its state. */
+    /**
+     * Returns whether all members of the cluster support a level. All count, because a shard may move to any of them,
+     * and all of them read its state.
+     */
     private boolean allConfirm(int level, Duration wait) {
         return levels.allConfirm(shards.node().glance(shards.clusterGroup()).members(), level, wait);
     }

@@ -3,13 +3,13 @@ package io.muster.service.sharding.internal;
 import java.util.List;
 
 /**
- * What the bytes of one shard hold. Failures and receipts are <em>protected</em>: they stay until they expire.
+ * How the space of one shard is used. Failures and receipts are <em>protected</em>: they stay until they expire.
  *
  * @param limit the {@code muster.shard.max-bytes} of the node that has answered
  * @param used the estimated size of the shard
  * @param finished the part of {@code used} that closed executions and receipts take; 0 below command level 4
- * @param evictable the part of {@code used} that new work can take now; 0 below command level 4
- * @param journals the part of {@code evictable} that costs no result
+ * @param evictable the part of {@code used} that can be evicted for new work now; 0 below command level 4
+ * @param journals the part of {@code evictable} that can be freed without losing a result
  * @param overflowed whether the shard would be above its limit, had it kept each result for its retention
  * @param holders the types of workflows and jobs that have protected bytes, the largest first
  */
@@ -44,7 +44,7 @@ public record ShardUsage(
         return failures() + receipts();
     }
 
-    /** Returns the protected bytes beyond which the types that hold most are refused. */
+    /** Returns the limit for protected bytes. Above it, new starts of the types that hold most may be refused. */
     public long budget() {
         return limit / 4 * 3;
     }
@@ -55,21 +55,24 @@ public record ShardUsage(
     }
 
     /**
-     * Returns the size that new work is checked against. Failures alone may fill the whole limit, so the last eighth of
-     * them is left out, and the other types and the entities go on.
+     * Returns the size that new work is checked against. Protected bytes in the last eighth of the limit do not count,
+     * so that other types and entities can still work when failures alone fill the limit.
      */
     long charged() {
         return occupied() - Math.clamp(protectedBytes() - (limit - limit / 8), 0, limit / 8);
     }
 
-    /** Returns whether finished work leaves no room even in the reserve of an eighth. Time alone ends that state. */
+    /**
+     * Returns whether finished work leaves no room for {@code bytes}, even if the shard may exceed its limit by an
+     * eighth. That state ends by itself over time.
+     */
     public boolean overfilled(long bytes) {
         return charged() + bytes > limit + limit / 8 && used - finished + bytes <= limit;
     }
 
     /**
-     * Returns the types whose new starts of a size are refused, the largest first. The other types together hold at
-     * most an eighth of the limit. A shard that can keep all failures and all results refuses none.
+     * Returns the types for which a new start of the given size is refused, the largest first. The remaining types
+     * together hold at most an eighth of the limit. A shard that can keep all failures and all results refuses none.
      */
     public List<Holder> refused(long bytes) {
         long rest = protectedBytes();

@@ -124,7 +124,10 @@ final class Shards {
         return queries;
     }
 
-    /** Returns a group that every member has. Only for a node with placement is there always one that is no shard. */
+    /**
+     * Returns a group that every member has, if possible one that is not a shard. Only with placement is there always
+     * such a non-shard group.
+     */
     String clusterGroup() {
         List<String> groups = node.groups();
         return groups.stream()
@@ -142,14 +145,18 @@ final class Shards {
         }
     }
 
-    /** Returns a command level that a shard has reached. The shard is asked only if that is below a wanted one. */
+    /**
+     * Returns a command level that a shard has reached. It queries the shard only if the cached level is below {@code
+     * wanted}.
+     */
     int level(ShardId id, int wanted) {
         int known = knownLevels.getOrDefault(id, 1);
         if (known >= wanted) {
             return known;
         }
         try {
-            // A client begins without knowledge, and a guess would drop the parts of a command that need the level.
+            // A client waits for the answer. It knows no level at first, and too low a guess would drop the components
+            // of a command that need a higher one.
             Duration limit = client ? options.timeout() : Duration.ZERO;
             int level = Objects.requireNonNull(queries.read(id, Consistency.LOCAL, LEVEL, true, limit));
             return knownLevels.merge(id, level, Math::max);
@@ -159,8 +166,9 @@ final class Shards {
     }
 
     /**
-     * Returns whether work should wait, because a recovered shard of command level 1 can number letters that its
-     * targets take for repetitions. The wait is short, because a member may run an older release.
+     * Returns whether work should wait for command level 2. A recovered shard of level 1 can reuse the numbers of its
+     * letters to other shards, which then discard them as duplicates. The wait is short, because a member may run an
+     * older release.
      */
     boolean awaitsUpgrade(ShardId id) {
         if (peek(id, ShardState::currentLevel, 2) >= 2 || !recovered(id)) {
@@ -186,10 +194,13 @@ final class Shards {
         return ApplyContext.recoveryOf(node.glance(id.name()).term()) > 0;
     }
 
-    /** Returns whether a shard has room for more. A size from another node that leaves room is reused for a second. */
+    /**
+     * Returns whether a shard has room for {@code more} bytes. A size from another node is cached for a second, and
+     * reused only if it leaves room.
+     */
     boolean hasRoom(ShardId id, long more, Duration limit) {
         boolean holds = holds(id);
-        // The charged size is at most the whole size, which takes much less work.
+        // Try the total size first: it is an upper bound of ShardUsage.charged(), and much cheaper to compute.
         if (holds && peek(id, ShardState::bytes, Long.MAX_VALUE) <= maxBytes - Math.max(0, more)) {
             return true;
         }
@@ -206,7 +217,10 @@ final class Shards {
         return bytes + more <= maxBytes || (holds && leadingTerm(id) == 0 && hasRoomAfterCatchUp(id, more));
     }
 
-    /** A follower may not have applied the entry with which its caller has just freed space. */
+    /**
+     * Checks the room with a linearizable read. A follower may not have applied the entry with which its caller has
+     * just freed space.
+     */
     private boolean hasRoomAfterCatchUp(ShardId id, long more) {
         Replica replica = replica(id);
         try {
@@ -322,7 +336,10 @@ final class Shards {
         }
     }
 
-    /** A replica that loads a snapshot may not be readable for longer than {@code muster.read.timeout}. */
+    /**
+     * Runs a local query, or returns null on timeout. A replica that loads a snapshot may be unreadable for longer than
+     * {@code muster.read.timeout}.
+     */
     private <T> @Nullable T unlessBusy(ShardId id, Function<ShardState, @Nullable T> query) {
         try {
             return this.<@Nullable T>local(id, query);
@@ -344,7 +361,10 @@ final class Shards {
         return recorded;
     }
 
-    /** Every shard that has begun has recorded the same number, so this node need not reach the first one. */
+    /**
+     * Returns the recorded number of shards from any local replica, or else from shard 0; or 0 if it is not known.
+     * Every shard that has had a leader has recorded the same number.
+     */
     private int recordedAnywhere(String group) {
         for (ShardId id : layout.of(group)) {
             int recorded = peek(id, ShardState::shards, 0);

@@ -21,7 +21,7 @@ public final class Occurrences implements ScheduleRef.Sender {
                 JournalCommand.Start.of(new RunKey(start.type(), key), start, launch));
     }
 
-    /** Tells a reopened occurrence that it may run. */
+    /** Tells the execution of a retried or restarted occurrence that it may run. */
     static void grantTurn(PartContext<?> context, ScheduleCommand.RequestTurn request, ScheduleRef schedule) {
         RunKey key = new RunKey(request.type(), request.key());
         context.send(

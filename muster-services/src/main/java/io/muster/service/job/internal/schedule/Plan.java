@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * What the leader has decided for one schedule.
  *
  * @param name the name of the schedule
- * @param revision the revision that the decision is based on
- * @param starts the occurrences to start
+ * @param revision the revision of the schedule's progress that the decision is based on
+ * @param starts the times of the occurrences to start
  * @param backfilled whether they belong to the backfill
- * @param skipped the occurrences that are skipped for an overlap
- * @param cursor the new cursor
- * @param next the first occurrence after it
+ * @param skipped the number of occurrences that are skipped for an overlap
+ * @param cursor the time up to which occurrences are done after this plan
+ * @param next the first occurrence after the cursor
  * @param backfill what is left of the backfill, or null
- * @param code what the leader's code declares, or null if it lacks the code
+ * @param code the options that the leader's build declares for the workflow or job, or null if it lacks that code
  */
 record Plan(
         String name,
@@ -34,7 +34,9 @@ record Plan(
             long retention,
             String queue,
             @Added(level = Levels.EVICTION) long keyWindow) {
-        /** Returns a start as this code declares it. A queue that the schedule has chosen stays. */
+        /**
+         * Returns the schedule's start request with the options of this code. A queue that the schedule names is kept.
+         */
         StoredStart applyTo(ScheduleState.Definition definition) {
             StoredStart target = definition.target();
             return target.revised(

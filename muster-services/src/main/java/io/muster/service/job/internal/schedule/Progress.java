@@ -36,7 +36,10 @@ record Progress(
         return overlap == Overlap.ALLOW || running == null;
     }
 
-    /** Returns whether an occurrence that is due is started or skipped now. It waits for a backfilled run. */
+    /**
+     * Returns whether a due occurrence is started or skipped now, instead of waiting. It waits for a running backfilled
+     * occurrence even under {@code Overlap.SKIP}.
+     */
     boolean decides(Overlap overlap) {
         return !paused && (free(overlap) || (overlap == Overlap.SKIP && running != null && !running.backfilled()));
     }

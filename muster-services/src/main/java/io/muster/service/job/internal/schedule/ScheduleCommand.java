@@ -32,7 +32,7 @@ public sealed interface ScheduleCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Ended(String name, String key) implements ScheduleCommand {}
 
-    /** Asks that an occurrence may run again, in one round of its execution. */
+    /** Asks for permission to run a retried or restarted occurrence, in the given round of its execution. */
     @Added(level = Levels.EVICTION)
     record RequestTurn(String name, String type, String key, int round) implements ScheduleCommand {}
 

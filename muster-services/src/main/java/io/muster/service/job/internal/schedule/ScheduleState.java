@@ -30,7 +30,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     public static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
             ShardPart.of("schedule", ScheduleCommand.class, ScheduleCommand.Reply.class, ScheduleState::new);
 
-    /** A start that is at most this old was meant as now: the call takes time, and the caller has another clock. */
+    /**
+     * A schedule's start time that is at most this far in the past counts as now, because the call takes time and the
+     * caller has another clock.
+     */
     private static final long RECENT_START_MILLIS = 60_000;
 
     private final WaitingTurns turns;
@@ -138,7 +141,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         if (row == null) {
             grant(request, false, context);
         } else if (row.running() != null && row.running().time() == timeOf(request)) {
-            // A recovery may have lost the answer.
+            // This occurrence already has its turn. Grant it again, because a recovery may have lost the first grant.
             grant(request, true, context);
         } else {
             turns.add(request);
@@ -162,7 +165,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         }
     }
 
-    /** Lets reopened occurrences run as far as the overlap rule allows. They precede those that are due. */
+    /** Lets retried or restarted occurrences run as far as the overlap rule allows. They precede the due ones. */
     private Progress grantTurns(String name, Progress row, Overlap overlap, PartContext<?> context) {
         if (overlap == Overlap.ALLOW) {
             grantAll(name, context);
@@ -239,7 +242,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         Progress known = progress.find(command.name());
         Progress.Backfill present = known == null ? null : known.backfill();
         if (command.to() != 0 && present != null) {
-            // A repetition has the same beginning, and an end that was cut to an earlier time.
+            // A repeated request has the same start. Its end may differ, because a future end was cut to the log time.
             boolean same = present.from() == command.from() && (present.to() == command.to() || command.to() > now);
             return same ? ScheduleCommand.Reply.OK : ScheduleCommand.Reply.BUSY;
         }
@@ -299,7 +302,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         }
     }
 
-    /** Repeats the start of each awaited occurrence. Its shard may have lost it, or this one the report of its end. */
+    /**
+     * Repeats the start of each occurrence whose end a schedule waits for. The execution's shard may have lost the
+     * start, or this shard may have lost the report of the end.
+     */
     @Override
     public void recovered(long floor, PartContext<ScheduleCommand> context) {
         for (String name : names) {

@@ -24,14 +24,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** Plans the schedules of one shard that are due, while this node leads it. It has a thread only meanwhile. */
+/** Plans the due schedules of one shard while this node leads it. It uses a thread only while it plans. */
 final class ScheduleWorker implements PartWorker {
     private static final int BATCH_MAX = 200;
 
     /** The most bytes that the starts of one command add to the outbox, unless it has only one plan. */
     private static final long STARTED_BYTES_MAX = 1 << 20;
 
-    /** More than a plan needs besides its name and its starts. */
+    /** An upper bound on the encoded size of a plan, without its name and its starts. */
     private static final int PLAN_BYTES = 270;
 
     private final ShardLeader<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> leader;
@@ -40,7 +40,10 @@ final class ScheduleWorker implements PartWorker {
     private final Stalls stalls;
     private final String subject;
 
-    /** The schedules that have been due for an unknown time: those that were refused, or that this leader has found. */
+    /**
+     * The schedules that have been due for an unknown time: their start was refused, or they were already due when this
+     * leader began.
+     */
     private final Set<String> late = ConcurrentHashMap.newKeySet();
 
     private final Map<String, MusterException> refusedQueues = new ConcurrentHashMap<>();
@@ -125,7 +128,7 @@ final class ScheduleWorker implements PartWorker {
         if (!refusals.isEmpty()) {
             stalls.failed(WorkKind.RELAY, subject, refusals.getFirst());
         }
-        // Afterwards, because the leadership may end at any moment.
+        // Check the leadership after reporting the stall, because it may end at any moment.
         if (refusals.isEmpty() || !leader.active()) {
             stalls.clear(subject);
         }
@@ -190,7 +193,8 @@ final class ScheduleWorker implements PartWorker {
         }
         plan.starts().forEach(time -> checkRoom(target, ScheduleState.key(due.name(), time)));
         if (late.remove(due.name())) {
-            // Its time is that of the first refusal. Apply sets the present one, and asks again.
+            // The due time may be as old as the first refusal, so return an empty plan. Applying it sets the due time
+            // to the current log time, and requests a new plan.
             Progress same = due.progress();
             return new Plan(
                     due.name(),
@@ -215,7 +219,10 @@ final class ScheduleWorker implements PartWorker {
         return plan;
     }
 
-    /** A check of a queue reads all shards, so the many schedules of a full one share a refusal. */
+    /**
+     * Throws if there is no room for a start. A queue's refusal is reused for its other schedules, because checking a
+     * queue reads all shards.
+     */
     private void checkRoom(StoredStart target, String key) {
         String queue = target.options().queue();
         MusterException known = refusedQueues.get(queue);

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link StoredSchedules}. This class is thread-safe. */
 public final class StoredScheduleClient implements StoredSchedules {
-    /** What a schedule's name is hashed with, in the place of a type, to find its shard. Stored data depends on it. */
+    /** The type name that is hashed with a schedule's name to find its shard. Stored data depends on it. */
     private static final String SHARD_TYPE = "muster schedule";
 
-    /** The key of an occurrence adds a time to the name. */
+    /** The maximum length of a schedule's name. It leaves room for the time that an occurrence's key appends. */
     private static final int NAME_MAX = 200;
 
     private static final String FEATURE = "a stored schedule";
@@ -159,7 +159,8 @@ public final class StoredScheduleClient implements StoredSchedules {
         }
         ScheduleState.Row old = client.read(shard, Consistency.LOCAL, FIND, name);
         long growth = ScheduleState.weight(name, target) - (old == null ? 0 : old.bytes());
-        // A full shard still takes a small correction. An older leader does not tell the present size.
+        // A full shard still accepts a small update. So does a leader of an older release, which does not report the
+        // schedule's current size.
         if (old == null || (old.bytes() > 0 && growth > CORRECTION_BYTES)) {
             client.checkRoom(shard, growth);
         }

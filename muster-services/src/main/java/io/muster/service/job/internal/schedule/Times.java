@@ -46,7 +46,7 @@ record Times(String cron, String zone, long period, long start, long end, Overla
                 && (period == 0 || start == other.start);
     }
 
-    /** Returns the function that finds the first occurrence after a time, whatever the start and the end. */
+    /** Returns a function that finds the first occurrence after a time, ignoring the schedule's start and end. */
     LongUnaryOperator rhythm(long anchor) {
         if (period > 0) {
             return after -> anchor + (Math.floorDiv(after - anchor, period) + 1) * period;
