@@ -64,7 +64,9 @@ public final class Packer {
 
     /** Collects the parts of a value that are encoded later, possibly on another thread. */
     public interface Deferrals {
-        /** Learns the path of the field that is being written, for the message of a later failure. */
+        /**
+         * Records the path of the field that is being written, for the error message if its deferred encoding fails.
+         */
         void at(String where);
 
         /** Adds a part after the bytes that the packer has flushed. */
@@ -102,7 +104,7 @@ public final class Packer {
         this.deferrals = deferrals;
     }
 
-    /** Creates an empty packer that overwrites one of the {@link SpareBuffers}. */
+    /** Creates an empty packer that reuses a buffer of {@link SpareBuffers}. */
     Packer(byte[] buffer) {
         lent = true;
         this.buffer = buffer;
@@ -118,12 +120,12 @@ public final class Packer {
         this.attachment = attachment;
     }
 
-    /** Returns a packer with an attachment that writes like that of a snapshot, and discards the bytes. */
+    /** Returns a packer that encodes as for a snapshot, but discards the bytes. It has the given attachment. */
     public static Packer discarding(Object attachment) {
         return new Packer(attachment);
     }
 
-    /** Returns the bytes that a writer packs, and allocates no other buffer. The writer must not keep the packer. */
+    /** Runs {@code writer} on a pooled packer, which it must not keep, and returns a copy of the written bytes. */
     public static byte[] pack(Consumer<Packer> writer) {
         Packer out = SpareBuffers.take();
         writer.accept(out);
@@ -139,7 +141,7 @@ public final class Packer {
         return size;
     }
 
-    /** Returns the buffer, which may have replaced the first one. */
+    /** Returns the current buffer, which is replaced whenever it has to grow. */
     byte[] buffer() {
         return buffer;
     }
@@ -150,9 +152,10 @@ public final class Packer {
     }
 
     /**
-     * Returns the written bytes and gives up this packer, which must be one of the {@link SpareBuffers}.
+     * Returns the written bytes, and gives this packer back to {@link SpareBuffers}, where it must come from.
      *
-     * @param first the offset of the bytes that come first, so that a header can be written after what it describes
+     * @param first the offset at which the result starts; the bytes before it move to the end. A header can thus be
+     *     written after the content that it describes
      */
     public byte[] finish(int first) {
         byte[] packed = new byte[size];
@@ -162,7 +165,7 @@ public final class Packer {
         return packed;
     }
 
-    /** Makes one of the {@link SpareBuffers} as good as new. */
+    /** Clears the content and settings of this packer, so that {@link SpareBuffers} can lend it again. */
     Packer reset() {
         size = 0;
         depth = 0;

@@ -2,7 +2,7 @@ package io.muster.codec.msgpack;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown by a decoder that rejects a well-formed value, and knows whether another node might accept it. */
+/** Thrown by a decoder that rejects a well-formed value. It records whether another node might accept the value. */
 public final class RejectedValueException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

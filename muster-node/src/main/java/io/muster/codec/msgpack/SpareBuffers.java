@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class SpareBuffers {
     private static final int SLOTS = 16;
 
-    /** Keeps the slots in separate cache lines. */
+    /** The distance between two used elements of {@code SPARE}, which keeps them in separate cache lines. */
     private static final int STRIDE = 16;
 
     private static final int LENGTH_MIN = 512;
@@ -19,7 +19,7 @@ public final class SpareBuffers {
     private static final int LARGE_MAX = 512 << 10;
     private static final AtomicReferenceArray<@Nullable Packer> SPARE = new AtomicReferenceArray<>(SLOTS * STRIDE);
 
-    /** All threads share one buffer for larger values, such as bulk starts. */
+    /** The one spare buffer, shared by all threads, for values above {@code LENGTH_MAX} such as bulk starts. */
     private static final AtomicReference<byte @Nullable []> LARGE = new AtomicReference<>();
 
     private SpareBuffers() {}
@@ -34,7 +34,7 @@ public final class SpareBuffers {
         return spare != null ? spare.reset() : new Packer(new byte[LENGTH_MIN]);
     }
 
-    /** Takes back a full buffer, and returns one of at least a length that begins with the same bytes. */
+    /** Takes back a full buffer, and returns a buffer of at least {@code length} bytes that starts with its content. */
     static byte[] exchange(byte[] full, int length) {
         byte[] large = length > LENGTH_MAX && length <= LARGE_MAX ? LARGE.getAndSet(null) : null;
         byte[] next = large != null && large.length >= length ? large : new byte[length];

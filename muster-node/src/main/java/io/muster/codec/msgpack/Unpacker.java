@@ -143,7 +143,7 @@ public final class Unpacker {
         }
     }
 
-    /** Returns a failure for the current position. */
+    /** Returns an exception that reports malformed input at the current position. */
     public MalformedValueException malformed(String reason) {
         return new MalformedValueException(position(), reason);
     }

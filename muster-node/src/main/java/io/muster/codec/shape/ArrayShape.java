@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes arrays other than {@code byte[]}. */
 public record ArrayShape(Class<?> element, Shape<Object> inner) implements Shape<Object> {
-    /** The maximum length that is allocated before reading elements, because the stored count is untrusted. */
+    /** The maximum array length to allocate before the elements are read. The stored count is untrusted. */
     static final int INITIAL_LENGTH_MAX = 1024;
 
     @Override

@@ -90,7 +90,7 @@ public record AtomicShape(Class<?> type, Shape<Object> inner) implements Shape<O
         return made;
     }
 
-    /** Replaces the content of a variable, and returns false if it has another length. */
+    /** Replaces the content of an atomic variable. Returns false if the content is an array of the wrong length. */
     @SuppressWarnings("unchecked") // the content was decoded for the variable's type
     private static boolean set(Object variable, Object content) {
         switch (variable) {

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class BlankInstances {
     private BlankInstances() {}
 
-    /** Refuses a part of a state that this runtime could write to a snapshot, but might not restore from it. */
+    /**
+     * Throws if the state has a class that this JVM could write to a snapshot, but might be unable to restore because
+     * the module {@code jdk.unsupported} is missing.
+     */
     public static void requireModule(Shape<?> state) {
         if (JdkModules.has(SerializationConstructors.MODULE)) {
             return;

@@ -84,7 +84,7 @@ final class ClassShapes {
         if (!lacksPlainConstructor(type.raw())) {
             return null;
         }
-        // A separate builder, because the caller reports the problems of the fields.
+        // Use a throwaway ShapeBuilder, because the caller reports the problems of the fields.
         List<Field> fields =
                 OwnedField.of(
                                 type,
@@ -254,7 +254,7 @@ final class ClassShapes {
 
     private void collect(Resolved parent, SignaturePath place, Map<Class<?>, Shape<Object>> variants) {
         if (!Modifier.isAbstract(parent.raw().getModifiers())) {
-            // This shape is not shared, because other references to the type mean all its variants.
+            // Do not register this shape with the builder: other references to the type mean all its variants.
             variants.put(
                     parent.raw(),
                     needsArguments(parent, place)

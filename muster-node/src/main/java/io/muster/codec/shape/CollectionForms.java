@@ -203,7 +203,10 @@ public final class CollectionForms {
         return declared.isInstance(empty) ? empty : null;
     }
 
-    /** Returns an empty collection of a form, or null if the form does not fit the elements. */
+    /**
+     * Returns an empty collection of the class and order that {@code form} names, or null if it is an {@code EnumSet}
+     * and the elements are not enum constants.
+     */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Collection<Object> collection(Unpacker in, String form, Shape<Object> elements) {
         if (form.equals("EnumSet")) {
@@ -224,7 +227,10 @@ public final class CollectionForms {
         return declared.isInstance(empty) ? empty : null;
     }
 
-    /** Returns an empty map of a form, or null if the form does not fit the keys. */
+    /**
+     * Returns an empty map of the class and order that {@code form} names, or null if it is an {@code EnumMap} and the
+     * keys are not enum constants.
+     */
     @SuppressWarnings({"unchecked", "rawtypes"})
     static @Nullable Map<Object, Object> map(Unpacker in, String form, Shape<Object> keys) {
         if (form.equals("EnumMap")) {

@@ -93,7 +93,7 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
             return fill(in, asked);
         }
         if (initial instanceof Collection<?> view && ContainerForms.isView(view)) {
-            // Its map is restored as another field.
+            // The field is a view of a map, and that map is restored as another field.
             in.skip();
             return (Collection<Object>) view;
         }

@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores a stored object of a state through the constructor that takes its members. That constructor was written for
- * the arguments of the application, and now receives what it has made of them. Thread-safe.
+ * Restores an object from a snapshot through the constructor that takes its fields. That constructor expects the
+ * application's original arguments, but receives the stored field values, which it may reject or change. Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // identity is what a restore must keep
 final class ConstructorRestore {
@@ -23,7 +23,7 @@ final class ConstructorRestore {
     private final MemberAccess.Factory factory;
     private final List<Field> fields;
 
-    /** Creates an instance. {@code fields} has the field of each member, or is empty if they cannot be assigned. */
+    /** Creates an instance. {@code fields} lists each member's field, or is empty if the fields cannot be assigned. */
     ConstructorRestore(Class<?> type, Members members, MemberAccess.Factory factory, List<Field> fields) {
         this.type = type;
         this.members = members;
@@ -32,18 +32,18 @@ final class ConstructorRestore {
     }
 
     /**
-     * Creates the object.
+     * Creates the object from the decoded values of its members.
      *
-     * @param stored tells which members the snapshot has
+     * @param stored for each member, whether the snapshot contains it
      * @param assigns whether the stored values replace those that the constructor has derived from them
-     * @throws RuntimeException what the constructor throws, if there is no other way to the object
+     * @throws RuntimeException what the constructor throws, if the object cannot be created without it
      */
     Object make(NoteReader notes, @Nullable Object[] values, boolean[] stored, boolean assigns) {
         Object made;
         try {
             made = construct(values);
         } catch (RuntimeException e) {
-            // A write may have brought the object into a state in which it cannot be constructed.
+            // A write may have given the fields values that the constructor rejects, so try to bypass it.
             MemberAccess.Factory blank =
                     type.isRecord() || !all(stored) ? null : BlankInstances.withoutConstructor(type);
             if (blank == null) {
@@ -74,7 +74,7 @@ final class ConstructorRestore {
         try {
             return factory.make(values);
         } catch (RuntimeException e) {
-            // A constructor may sort or filter a collection before it makes it unmodifiable.
+            // Retry with modifiable copies: a constructor may sort or filter a collection argument in place.
             @Nullable Object[] copies = new @Nullable Object[values.length];
             boolean copied = false;
             for (int i = 0; i < values.length; i++) {
@@ -110,8 +110,9 @@ final class ConstructorRestore {
     }
 
     /**
-     * Returns whether the constructor's own collection or map can stand for the decoded one, and gives it that content.
-     * It is preferred, because it may be sorted, and a transient field may refer to it.
+     * Returns whether a field can keep {@code own}, the collection or map that the constructor assigned, and if so
+     * gives it the decoded content. Keeping it is preferred, because it may be sorted, and a transient field may refer
+     * to it.
      */
     private boolean keeps(NoteReader notes, int member, @Nullable Object own, @Nullable Object decoded) {
         if (own == decoded) {
@@ -132,14 +133,14 @@ final class ConstructorRestore {
         boolean alike =
                 made.names().equals(read.names()) && (form == null || form.equals(ContainerForms.of(read.target())));
         if (!alike) {
-            // The releases without notes have recorded neither wrappers nor immutability.
+            // Snapshots of Muster releases without notes record neither wrappers nor immutability.
             boolean synchronizes = !made.names().isEmpty() && !made.readOnly();
             return !notes.hasNotes()
                     && (synchronizes || Modifier.isFinal(fields.get(member).getModifiers()))
                     && own.equals(decoded);
         }
         if (form == null) {
-            // It may be a view of the decoded one, and must then not be cleared.
+            // The constructor's container may be a view of the decoded one, so it must not be cleared.
             return sameSequence(own, decoded);
         }
         int capacity = HashTables.capacity(read.target());

@@ -21,17 +21,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names and rebuilds the kinds of collections and maps that a note of a snapshot can ask for. They are those of {@link
- * CollectionForms}, and others for which earlier releases know no tag.
+ * Names and rebuilds the kinds of collections and maps that a snapshot records in its notes. Such a name, for example
+ * {@code List.of}, is a <em>form</em>. The forms include those of {@link CollectionForms}, and others that earlier
+ * Muster releases cannot read as a tag.
  */
 public final class ContainerForms {
-    /** The form of the keys or values of a map that a constructor has put into a field. Its content is not restored. */
+    /**
+     * The form of a key or value view of a map, which a constructor has put into a field. Its content is not restored.
+     */
     public static final String VIEW = "view";
 
     private static final String ACCESS_ORDERED = "LinkedHashMap-access";
     private static final String KEY_SET = "newKeySet";
 
-    /** The collections whose size is fixed, by form. */
+    /** The factories of fixed-size collections, by form. */
     private static final Map<String, Function<Collection<Object>, Object>> FIXED_COLLECTIONS = Map.of(
             "List.of", List::copyOf,
             "Set.of", Set::copyOf,
@@ -47,7 +50,7 @@ public final class ContainerForms {
                             content.size(),
                             content.isEmpty() ? "" : content.iterator().next()));
 
-    /** The maps whose size is fixed, by form. */
+    /** The factories of fixed-size maps, by form. */
     private static final Map<String, Function<Map<Object, Object>, Object>> FIXED_MAPS = Map.of(
             "Map.of", Map::copyOf,
             "EmptyMap", content -> Collections.emptyMap(),
@@ -111,7 +114,7 @@ public final class ContainerForms {
         try {
             probe = (LinkedHashMap<Object, Object>) ((LinkedHashMap<?, ?>) container).clone();
         } catch (RuntimeException | StackOverflowError e) {
-            // A key can no longer be hashed, which the survey reports.
+            // A key can no longer be hashed. StateSurvey reports that.
             return false;
         }
         probe.clear();
@@ -121,7 +124,7 @@ public final class ContainerForms {
         return probe.firstEntry().getKey().equals(1);
     }
 
-    /** Returns the form of a container without wrappers, or null if it has none. */
+    /** Returns the form of an already unwrapped collection or map, or null if no form describes it. */
     public static @Nullable String of(Object container) {
         String fixed = FIXED.get(container.getClass());
         if (!fixed.isEmpty()) {
@@ -190,7 +193,9 @@ public final class ContainerForms {
         return made;
     }
 
-    /** Replaces the content of a container, and returns false if it is unmodifiable or of the other kind. */
+    /**
+     * Replaces the content of {@code target}. Returns false if it is unmodifiable, or if only one of the two is a map.
+     */
     @SuppressWarnings("unchecked") // both hold the values of one field
     public static boolean replaceContent(Object target, Object content, int capacity) {
         if (target instanceof Map<?, ?> map && content instanceof Map<?, ?> && Containers.tryClear(map, map::clear)) {

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a map between their decoding and the creation of that map. It never compares keys, because a sorted
- * map may hold keys that are equal.
+ * Holds decoded map entries until the real map is created. It never compares keys, because a sorted map may hold
+ * several keys that are equal according to {@code equals}.
  */
 final class DecodedEntries extends AbstractMap<Object, Object> {
     private final List<Map.Entry<Object, Object>> entries = new ArrayList<>();

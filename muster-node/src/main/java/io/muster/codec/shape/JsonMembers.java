@@ -66,14 +66,16 @@ public final class JsonMembers {
         return isSet;
     }
 
-    /** Returns the fields that a member of an object may stand for, in a class, its superclasses and its subclasses. */
+    /** Returns the fields that the JSON member {@code name} may map to, in a class, its superclasses and subclasses. */
     List<Field> fields(Class<?> type, String name) {
         return fieldsByName.getOrDefault(plain(name), List.of()).stream()
                 .filter(field -> isRelated(type, field.getDeclaringClass()))
                 .toList();
     }
 
-    /** Returns whether the objects of a class can have members with any name. */
+    /**
+     * Returns whether a class accepts JSON members of any name, by {@code @JsonAnyGetter} or {@code @JsonAnySetter}.
+     */
     boolean hasExtraMembers(Class<?> type) {
         return open.stream().anyMatch(each -> isRelated(type, each));
     }
@@ -197,12 +199,12 @@ public final class JsonMembers {
         return owner;
     }
 
-    /** Returns the names of the members, in the form in which names are compared. */
+    /** Returns the names of the JSON members, in lower case and without separators. */
     public List<String> plainNames() {
         return List.copyOf(plainNames);
     }
 
-    /** Reports to {@link Losses} a property that the library has ignored, unless a class has dropped it. */
+    /** Reports to {@link Losses} a property that the JSON library has ignored, unless {@code @Dropped} lists it. */
     void reportIgnored(String property) {
         String name = plain(property);
         if (!dropped.contains(name)) {
@@ -210,7 +212,7 @@ public final class JsonMembers {
         }
     }
 
-    /** Returns a name in the form that all naming strategies of the JSON libraries agree on. */
+    /** Lowercases a name and removes its separators, so that it matches under any JSON naming strategy. */
     private static String plain(String name) {
         return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }

@@ -22,9 +22,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declared type at one position in the JSON tree of a value. It tells where the order of a tree has a meaning.
+ * The declared Java type at one position in the JSON tree of a value. It tells whether the order of the elements or
+ * members at that position is significant.
  *
- * @param type the declared class, or null if the JSON library has a structure here that the fields do not explain
+ * @param type the declared class, or null if the JSON at this position corresponds to no known field
  * @param arguments the type arguments of that class
  */
 record JsonPosition(JsonMembers members, @Nullable Class<?> type, List<JsonPosition> arguments) {
@@ -63,7 +64,7 @@ record JsonPosition(JsonMembers members, @Nullable Class<?> type, List<JsonPosit
         return type != null && (type == Object.class || type == Number.class || JsonLibraries.isTree(type));
     }
 
-    /** Returns whether the declared type says that the order of an array has no meaning, or says nothing. */
+    /** Returns whether a JSON array at this position may be an unordered set: its type is one, or is unknown. */
     boolean mayBeSet() {
         return type == null || type == Set.class || type == HashSet.class;
     }
@@ -89,7 +90,7 @@ record JsonPosition(JsonMembers members, @Nullable Class<?> type, List<JsonPosit
         List<JsonPosition> found =
                 members.fields(type, name).stream().map(this::of).distinct().toList();
         if (found.isEmpty()) {
-            // A getter without a field, or the extra members that a class collects in a map.
+            // The member comes from a getter without a field, or from a map that collects extra members.
             return members.hasExtraMembers(type) ? untyped() : below();
         }
         return found.size() == 1 ? found.getFirst() : below();
@@ -114,7 +115,7 @@ record JsonPosition(JsonMembers members, @Nullable Class<?> type, List<JsonPosit
         return position;
     }
 
-    /** Returns the last type argument of a container that usually has {@code count} of them. */
+    /** Returns the position of a container's last type argument, if it has the expected {@code count} of them. */
     private JsonPosition argument(int count) {
         if (arguments.size() == count) {
             return arguments.getLast();

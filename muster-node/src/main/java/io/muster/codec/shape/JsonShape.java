@@ -56,12 +56,12 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
         try {
             return Objects.requireNonNull(binding.read(JsonText.write(tree), type), "null");
         } catch (Exception e) {
-            // The messages of JSON libraries quote values.
+            // JSON libraries quote values in their messages, so omit the message if a member is sensitive.
             boolean open = members.sensitive().isEmpty();
             String detail = open
                     ? e.toString().lines().findFirst().orElse("")
                     : e.getClass().getName();
-            // A JSON library judges by the classes alone, apart from the zones that it looks up.
+            // Whether a JSON library rejects a value depends only on the classes, unless this JVM lacks a time zone.
             throw new RejectedValueException(
                     detail.substring(0, Math.min(detail.length(), DETAIL_MAX)), open ? e : null, lacksZone(e));
         }
@@ -90,14 +90,14 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
     public void write(Packer out, Object value) {
         Object tree = tree(value);
         if (out.usesFormerJson()) {
-            // Where no type is known, all members are sorted, and so is each array that has the name of a set.
+            // An unknown type makes canonical() sort all members, and each array named like a set field.
             Object reparsed = JsonText.parse(JsonText.write(tree), LinkedHashMap::new);
             tree = canonical(reparsed, new JsonPosition(members, null, List.of()), members.isSet(), false);
         } else if (out.sorts()) {
             tree = canonical(tree, false);
         }
         if (out.sorts() && out.sortOrders() == OrderPolicy.REFUSE) {
-            // The caller must learn now that no node could decode the value.
+            // Decode the value as a test, so that the caller learns now if no node could decode it.
             try {
                 value(tree);
             } catch (IllegalArgumentException e) {
@@ -160,7 +160,8 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
      * Returns a copy of a JSON tree in which the members of objects and the elements of sets are sorted, unless their
      * declared type has an order.
      *
-     * @param setName whether the tree has the name of a set field; only such sets have always been sorted
+     * @param setName whether the tree's member name is that of a set field; as in earlier releases, no other array is
+     *     sorted
      * @param forDigest whether to sort as earlier releases did, and to strip the trailing zeros that a JSON library may
      *     drop from numbers
      */
@@ -190,7 +191,10 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
                 : tree;
     }
 
-    /** Replaces whole doubles by integers where the declared type restores them, which is the released encoding. */
+    /**
+     * Replaces whole-number doubles by integers wherever the declared type converts them back on decoding. Released
+     * versions of Muster encode them that way.
+     */
     private static @Nullable Object withIntegers(@Nullable Object tree, JsonPosition position) {
         if (position.isUntyped()) {
             return tree;

@@ -41,7 +41,7 @@ public final class Members {
      */
     private final long added;
 
-    /** The getters of the members that are encoded as a {@code long}, which most rows have many of; else null. */
+    /** For each member, an unboxed getter if it is a {@code long}, and otherwise null. Most rows have many longs. */
     private final MemberAccess.@Nullable LongGetter[] numbers;
 
     /**
@@ -123,7 +123,7 @@ public final class Members {
         return out.toByteArray();
     }
 
-    /** Returns the name of the class, as messages and masks give it. */
+    /** Returns the name of the class, as used in error messages and in the masks of sensitive members. */
     public String owner() {
         return owner;
     }
@@ -288,7 +288,10 @@ public final class Members {
         return read(in, initial, null);
     }
 
-    /** Does the same, and marks in {@code seen}, unless it is null, the members that the data has. */
+    /**
+     * Decodes the field values like {@code read(in, initial)}. If {@code seen} is not null, marks in it the members
+     * that the data contains.
+     */
     @Nullable
     Object[] read(Unpacker in, @Nullable Object initial, boolean @Nullable [] seen) {
         @Nullable Object[] values = new @Nullable Object[list.length];
@@ -340,8 +343,8 @@ public final class Members {
     }
 
     /**
-     * Consumes the name of the member at an index, or of a later one if those before it may be omitted. The members are
-     * usually in this order, and comparing bytes avoids decoding the name.
+     * Consumes the next name if it is that of the member at index {@code from}, or of a later member if those between
+     * may be omitted. Members are usually stored in this order, and comparing bytes avoids decoding the name.
      *
      * @return the index of that member, or -1 if nothing was consumed
      */

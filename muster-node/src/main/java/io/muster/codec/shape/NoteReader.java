@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Unpacker}.
  */
 public interface NoteReader {
-    /** Returns whether the current field has notes. It was then written by a release that notes all that it can. */
+    /** Returns whether the current field has notes. If so, the release that wrote it recorded all applicable notes. */
     boolean hasNotes();
 
     /** Decodes the next value like {@link Shape#refill}. */
     @Nullable
     Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial);
 
-    /** Returns true, once, if the next container is to be decoded as a plain sequence, whatever its tag says. */
+    /**
+     * Returns whether to decode the next collection or map as a plain sequence, ignoring its tag. Clears the request.
+     */
     boolean takeContentRequest();
 
     /** Returns whether a decoded collection or map has other references. */
@@ -26,7 +28,7 @@ public interface NoteReader {
     /** Returns a value without its unmodifiable and synchronized wrappers. */
     Wrappers.Unwrapped unwrap(Object value);
 
-    /** Returns the reader of the state that an unpacker is reading, or null if it has read no state. */
+    /** Returns the note reader attached to an unpacker, or null if the unpacker has not read any state. */
     static @Nullable NoteReader of(Unpacker in) {
         return (NoteReader) in.attachment();
     }

@@ -34,13 +34,13 @@ public final class ObjectShape implements Shape<Object> {
 
     private boolean finalFields;
 
-    /** The result of {@link #singleton}. It is found late, because that initializes the class. */
+    /** The cached result of {@link #singleton}. It is computed lazily, because that initializes the class. */
     private volatile @Nullable Object singleton = UNKNOWN;
 
     /**
      * A newly constructed instance.
      *
-     * @param shared the values of its fields that are also in another field, or in every instance
+     * @param shared the collections and maps that the constructor puts into several fields, or into every instance
      */
     private record Sample(Object instance, List<Object> shared) {}
 
@@ -63,7 +63,7 @@ public final class ObjectShape implements Shape<Object> {
         factory = constructor;
     }
 
-    /** Returns the shapes by which instances of subclasses are shown. */
+    /** Returns the shapes of subclasses, which are used to display their instances. */
     public Subclasses subclasses() {
         return subclasses;
     }
@@ -74,8 +74,8 @@ public final class ObjectShape implements Shape<Object> {
     }
 
     /**
-     * Returns an instance with the initial values. It is the singleton if there is one, so only {@link #set} may change
-     * it.
+     * Returns a newly constructed instance, or the singleton if the class has one. Callers must therefore change the
+     * result only through {@link #set}.
      */
     public Object make() {
         Object only = singleton();
@@ -163,7 +163,7 @@ public final class ObjectShape implements Shape<Object> {
             return members.set(made, values);
         }
         for (int i = 0; i < values.length; i++) {
-            // A loop in an initializer, or reflection, can make further instances.
+            // This was not the singleton: a loop in an initializer, or reflection, can create other instances.
             if (!Objects.equals(values[i], members.member(i).getter().get(made))) {
                 return members.set(factory.make(), values);
             }

@@ -68,7 +68,7 @@ public final class RecordShape implements Shape<Object> {
         complete(components, canonical, List.of());
     }
 
-    /** Completes the codec of a class. {@code fields} has the field of each member. */
+    /** Supplies the members and the constructor of the class. {@code fields} lists each member's field. */
     void complete(List<Members.Member> components, MemberAccess.Factory canonical, List<Field> fields) {
         members = new Members(name, components, removed, added);
         factory = canonical;
@@ -80,7 +80,7 @@ public final class RecordShape implements Shape<Object> {
         mutable = true;
     }
 
-    /** Returns the shapes by which instances of subclasses are shown. */
+    /** Returns the shapes of subclasses, which are used to display their instances. */
     public Subclasses subclasses() {
         return subclasses;
     }
@@ -96,7 +96,7 @@ public final class RecordShape implements Shape<Object> {
     }
 
     private void checkClass(Object value) {
-        // Records are left to fail at the cast, because stored results may contain the message of that exception.
+        // For a record, let the later cast fail instead: stored results may contain that exception's message.
         if (value.getClass() != type && !type.isRecord() && !type.isInterface()) {
             ObjectShape.checkClass(type, value);
         }
@@ -115,12 +115,13 @@ public final class RecordShape implements Shape<Object> {
         boolean[] stored = notes == null ? null : new boolean[members.count()];
         @Nullable Object[] values = members.read(in, null, stored);
         try {
-            // A constructor may copy an argument, but the field may since have been given another object.
+            // Overwrite what the constructor assigns: it may copy an argument, but the stored field may hold another
+            // object.
             return notes == null || stored == null
                     ? factory.make(values)
                     : restore.make(notes, values, stored, mutable || notes.hasNotes());
         } catch (RuntimeException e) {
-            // The exception may quote a sensitive value.
+            // Omit the exception if the class has sensitive members, because it may quote their values.
             boolean open = SensitiveMembers.of(this).isEmpty();
             throw new MalformedValueException(
                     position,

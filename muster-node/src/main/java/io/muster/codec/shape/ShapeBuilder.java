@@ -75,7 +75,7 @@ public final class ShapeBuilder {
         this.subclasses = subclasses;
     }
 
-    /** Returns the subclasses by which the shapes of this builder show their values. */
+    /** Returns the shapes of subclasses, which are used to display their instances. */
     Subclasses subclasses() {
         return subclasses;
     }
@@ -207,7 +207,7 @@ public final class ShapeBuilder {
         if (found == null) {
             found = compose(type, place);
         }
-        // Each shape stands for the class it was looked up by, so the values it is given are of its type.
+        // The cast is safe: the shape was looked up by this type, and receives only values of it.
         return (Shape<Object>) found;
     }
 

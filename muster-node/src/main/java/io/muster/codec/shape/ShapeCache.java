@@ -20,7 +20,7 @@ public final class ShapeCache {
         this.json = allTypes ? new JsonTypes() : null;
     }
 
-    /** Returns an empty cache that uses custom codecs for their types. Two codecs for one type are rejected. */
+    /** Returns an empty cache that uses the given codecs for their types. Two codecs for one type are rejected. */
     public static ShapeCache of(Iterable<? extends ValueCodec<?>> valueCodecs) {
         Map<Class<?>, Shape<Object>> foreign = new HashMap<>();
         for (ValueCodec<?> codec : valueCodecs) {
@@ -32,7 +32,7 @@ public final class ShapeCache {
         return new ShapeCache(Map.copyOf(foreign), true);
     }
 
-    /** Makes all shapes that this JVM builds from now on store some classes as JSON. */
+    /** Makes all shapes that this JVM builds from now on store the named classes as JSON. */
     public static void storeAsJson(List<String> classNames) {
         JsonTypes.configure(classNames);
     }

@@ -29,8 +29,8 @@ final class Singletons {
     private Singletons() {}
 
     /**
-     * Returns a decoded key, or a copy of it if it is a singleton that the keys have already. An earlier release has
-     * given each write its own copy, and may have stored several of them as keys.
+     * Returns a decoded key, or a copy if it is a singleton that {@code keys} already contains. An earlier Muster
+     * release decoded a separate copy for each write, so its snapshots may hold several copies as distinct keys.
      */
     @SuppressWarnings("ReferenceEquality") // identity is what defines a singleton
     static @Nullable Object distinctKey(@Nullable Object key, Set<Object> keys) {

@@ -50,7 +50,7 @@ final class SortOrders {
         Comparator<?> own = comparator(value);
         if (isSorted(initial) || kind.sorted()) {
             Comparator<?> other = comparator(initial);
-            // Each run of a constructor creates another instance of a composed comparator.
+            // Compare by class, because each run of a constructor creates a new instance of a composed comparator.
             return own == null ? other != null : (other == null || own.getClass() != other.getClass());
         }
         if (isHeap(value)) {

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shapes of the subclasses that a state holds in place of declared classes. They are built on first use, because no
- * signature names them. Thread-safe.
+ * The shapes of subclasses whose instances a state holds where a superclass is declared. They are built on first use,
+ * because no signature names them. Thread-safe.
  */
 public final class Subclasses {
     private final Supplier<ShapeCache> source;
@@ -41,7 +41,7 @@ public final class Subclasses {
         return cache;
     }
 
-    /** Returns the class that a shape declares if that is an application's class and may be extended, or else null. */
+    /** Returns the class that a shape encodes if it is an application class that may have subclasses, or else null. */
     public static @Nullable Class<?> extensible(Shape<?> shape) {
         Class<?> type = shape instanceof ObjectShape object
                 ? object.type()
@@ -73,7 +73,7 @@ public final class Subclasses {
         if (shape != null) {
             return shape;
         }
-        // The compiler and proxy libraries number such classes, so the name may later stand for another one.
+        // Anonymous, local and proxy classes have generated names, which may denote another class in a later build.
         if (type.getCanonicalName() == null || type.getName().contains("$$") || find(type.getName()) != type) {
             throw new NotEncodableException(
                     "",
@@ -114,7 +114,7 @@ public final class Subclasses {
         return Set.copyOf(known.keySet());
     }
 
-    /** Returns whether a snapshot has held a subclass, which shows that all members could restore one. */
+    /** Returns whether a subclass instance was read from a snapshot, which shows that all members could restore one. */
     public boolean wereRestored() {
         return restored;
     }

@@ -138,7 +138,7 @@ public final class SumShape implements Shape<Object> {
         return type;
     }
 
-    /** Returns the class by which a sealed type knows a value. */
+    /** Returns the class of a value. For an enum constant, that is the enum, even if the constant has a body. */
     public static Class<?> classOf(Object value) {
         return value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
     }

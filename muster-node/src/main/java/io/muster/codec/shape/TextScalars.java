@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * The shapes of {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. Unlike {@link Scalars}, they yield to
- * an application's codec, which may have stored such values before they were built in.
+ * The shapes of {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. Unlike with {@link Scalars}, an
+ * application's codec takes precedence, because it may have stored such values before Muster supported them.
  */
 public final class TextScalars {
     static final Map<Class<?>, Shape<?>> TABLE = Map.of(

@@ -60,7 +60,10 @@ final class TimeScalars {
                 TimeScalars.<Duration>seconds(v -> new long[] {v.getSeconds(), v.getNano()}, Duration::ofSeconds));
     }
 
-    /** The factories carry excess nanoseconds into the seconds. Only a value of another type can have those. */
+    /**
+     * Returns the shape of a type that is encoded as seconds and nanoseconds. Decoding rejects excess nanoseconds,
+     * which only a value of another type can have, and which the factory would carry into the seconds.
+     */
     private static <T> Scalar<T> seconds(Function<T, long[]> to, FromSeconds<T> from) {
         return tuple(2, to, in -> {
             in.tuple(2);

@@ -11,18 +11,20 @@ public interface Tracker {
     /** Handles a value that is not null. See {@link Shape#put(Packer, Object, Object)}. */
     void put(Packer out, Shape<Object> shape, Object value, @Nullable Object initial);
 
-    /** Returns whether the length of what is written next must be known, so that it cannot be deferred. */
+    /** Returns whether the tracker needs the byte positions of later values, so that encoding cannot be deferred. */
     default boolean needsPositions() {
         return false;
     }
 
-    /** Receives the objects that a constructor puts into several fields or instances, before its class is written. */
+    /**
+     * Called before an object is written, with the containers that its constructor shares among fields or instances.
+     */
     default void sharedInitials(List<Object> objects) {}
 
-    /** Learns what a record holds in place of the next value, which its accessor may have copied or wrapped. */
+    /** Called before a record component is written, with its field's value, which the accessor may copy or wrap. */
     default void behindAccessor(@Nullable Object held) {}
 
-    /** Learns that the next value is null in place of an {@code Optional}, which is decoded as an empty one. */
+    /** Called before a null {@code Optional} is written, which will be decoded as an empty one. */
     default void nullOptional() {}
 
     /** Returns the tracker of the state field that a packer is writing, or null. */
@@ -49,7 +51,10 @@ public interface Tracker {
         return out.canWait(elements) && (tracker == null || !tracker.needsPositions());
     }
 
-    /** Returns whether a value is an <em>occurrence</em>: a reference to an object that may need a note. */
+    /**
+     * Returns whether a value is an <em>occurrence</em>: a reference to an object whose identity or class the snapshot
+     * may have to record in a note.
+     */
     static boolean isOccurrence(Shape<?> shape, Object value) {
         if (shape instanceof JsonLikeShape) {
             return value instanceof Map || value instanceof Collection;

@@ -20,23 +20,25 @@ public interface Baseline extends StateWriter, AutoCloseable {
         void run() throws IOException;
     }
 
-    /** A baseline of another release that a handler has loaded. It is void once the handler loads anything else. */
+    /**
+     * Another release's baseline that a handler has loaded. It becomes invalid once the handler loads anything else.
+     */
     interface Copy {
         /** Loads a state, which may have been saved with {@link Baseline#saveChanges}. */
         void loadChanges(Action load) throws IOException;
     }
 
-    /** Freezes the large maps of states that have the given names, or returns null if there are none. */
+    /** Returns a baseline of the large maps in {@code states}, which is keyed by name, or null if there are none. */
     static @Nullable Baseline of(SortedMap<String, LiveState> states) {
         return MapBaseline.of(states);
     }
 
-    /** Loads the output of {@link #write} into the states that have its names. It reports the rest as lost. */
+    /** Loads the output of {@link #write} into the states of the same names. Reports unmatched data as lost. */
     static Copy load(InputStream from, Map<String, LiveState> states) {
         return MapBaseline.load(from, states);
     }
 
-    /** Saves the state so that it holds only the changes to this baseline, as far as they are known. */
+    /** Runs {@code save}, which then writes each map of this baseline as only its changes, where those are known. */
     void saveChanges(Action save) throws IOException;
 
     /** Stops recording changes. */

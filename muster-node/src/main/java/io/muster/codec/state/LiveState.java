@@ -51,14 +51,15 @@ public final class LiveState {
     private final @Nullable Object[] initial;
     private final byte[] blank;
 
-    /** The number of objects that the last survey has found. It sizes the table of the next one. */
+    /** The number of objects that the last {@code StateSurvey} found. It sizes the table of the next survey. */
     private int objects;
 
-    // What the last read has found.
+    // The stored fields that the last read left out, and the fields for which it found no stored value.
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> absent = new TreeSet<>();
 
-    // During the calls of a MapBaseline: the fields that are written as changes, and those that hold a copy.
+    // Set only during calls of a {@code MapBaseline}. {@code changes} has the fields to write as changes, and {@code
+    // kept} those that already hold the baseline's content.
     private Map<Integer, MapChanges> changes = Map.of();
     private BitSet kept = new BitSet();
     private final BitSet patchable = new BitSet();
@@ -96,8 +97,8 @@ public final class LiveState {
     }
 
     /**
-     * Writes states that may share objects. They must be written to one stream in the order in which they were
-     * surveyed, before any of them changes, and read with one {@link Unpacker}.
+     * The result of scanning several states for shared objects. The states must be written to one stream in the order
+     * in which they were scanned, before any of them changes, and read with one {@link Unpacker}.
      */
     public interface Survey {
         /** Writes one of the states like {@link LiveState#write(Packer)}. */
@@ -113,7 +114,7 @@ public final class LiveState {
         return StateFindings.survey(states, StateSurvey::of);
     }
 
-    /** Surveys the states that are saved to undo a write. Writing them refuses a subclass. */
+    /** Surveys the states that are saved to undo a write. Writing them fails on a subclass of a declared class. */
     public static Survey forRollback(List<LiveState> states) {
         return StateSurvey.forRollback(states);
     }
@@ -155,14 +156,14 @@ public final class LiveState {
                 : null;
     }
 
-    /** Makes the next snapshots hold only the changes of some fields, by their indexes. */
+    /** Makes later snapshots write only the changes of the given fields, which are keyed by field index. */
     void writeChanges(Map<Integer, MapChanges> ofFields) {
         changes = ofFields;
     }
 
     /**
-     * Returns the map in a field if its changes can be written and read, and otherwise null. It must be the one that
-     * the constructor has made, because a copy records neither its class nor its comparator.
+     * Returns the map in a field if it can be saved and loaded as changes to a baseline, and otherwise null. It must be
+     * the map that the constructor created, because a baseline records neither its class nor its comparator.
      */
     @Nullable
     @SuppressWarnings("ReferenceEquality") // identity is meant
@@ -178,7 +179,7 @@ public final class LiveState {
         return filled;
     }
 
-    /** Makes resets leave the fields with some indexes as they are, so that their changes can be read. */
+    /** Makes resets skip the fields at the given indexes, so that stored changes can be applied to their content. */
     void keep(BitSet indexes) {
         kept = indexes;
     }
@@ -283,7 +284,7 @@ public final class LiveState {
         return Collections.unmodifiableSet(absent);
     }
 
-    /** Reads fields, and returns their indexes. */
+    /** Reads the stored fields into the object, and returns the indexes of those that were read in full. */
     private BitSet fill(Unpacker in, boolean resets) {
         List<String> ids = ids(in);
         if (new HashSet<>(ids).size() < ids.size()) {
@@ -321,7 +322,7 @@ public final class LiveState {
         return filled;
     }
 
-    /** Reads the notes of each stored field, and removes their id from {@code ids}. */
+    /** Reads the notes of each stored field, and removes the {@code NOTES} marker from {@code ids}. */
     private static List<List<Note>> notes(Unpacker in, List<String> ids) {
         if (ids.isEmpty() || !ids.getFirst().equals(NOTES)) {
             return Collections.nCopies(ids.size(), List.of());

@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 final class MapBaseline implements Baseline {
     private final List<Part> parts = new ArrayList<>();
 
-    /** The large maps of one state by the indexes of their fields, and what encodes the frozen maps. */
+    /** The large maps of one state, keyed by field index. {@code copy} has an encoder for each frozen map. */
     private record Part(
             String name, LiveState state, SortedMap<Integer, MapChanges> maps, List<Consumer<Packer>> copy) {}
 
     private MapBaseline() {}
 
-    /** Freezes the large maps of states that have the given names, or returns null if there are none. */
+    /** Returns a baseline of the large maps in {@code states}, which is keyed by name, or null if there are none. */
     static @Nullable MapBaseline of(SortedMap<String, LiveState> states) {
         MapBaseline baseline = new MapBaseline();
         states.forEach(baseline::add);
@@ -90,9 +90,7 @@ final class MapBaseline implements Baseline {
         parts.forEach(part -> part.maps.values().forEach(MapChanges::close));
     }
 
-    /**
-     * Loads the output of {@link #write} into the states that have its names. It reports the rest as lost.
-     */
+    /** Loads the output of {@link #write} into the states of the same names. Reports unmatched data as lost. */
     static Baseline.Copy load(InputStream from, Map<String, LiveState> states) {
         Unpacker in = new Unpacker(from);
         IdentityHashMap<LiveState, BitSet> filled = new IdentityHashMap<>();

@@ -55,7 +55,7 @@ final class MapChanges {
         }
     }
 
-    /** The journal is no part of the API, so its field is not public. */
+    /** Returns a handle for the field {@code LargeMap.journal}, which is not public because it is not API. */
     private static VarHandle journalHandle() {
         try {
             return MethodHandles.privateLookupIn(LargeMap.class, MethodHandles.lookup())
@@ -65,7 +65,10 @@ final class MapChanges {
         }
     }
 
-    /** Begins to follow a map that {@link #isPatchable}. Returns null unless it has many entries, all immutable. */
+    /**
+     * Starts tracking the changes of a map that {@link #isPatchable}. Returns null unless the map has many entries, all
+     * immutable.
+     */
     @SuppressWarnings("unchecked") // the value has the type of the shape
     static @Nullable MapChanges follow(Shape<?> shape, Map<?, ?> value) {
         return shape instanceof MapShape map
@@ -87,7 +90,7 @@ final class MapChanges {
         return frozen;
     }
 
-    /** Returns whether the changes lead to a value. */
+    /** Returns whether {@code value} is the tracked map, and all its changes are known. */
     boolean leadTo(@Nullable Object value) {
         return value == live && (!(live instanceof LargeMap<?, ?> large) || (Map<?, ?>) JOURNAL.get(large) == journal);
     }
@@ -132,12 +135,12 @@ final class MapChanges {
         });
     }
 
-    /** Walks both maps in step. Old entries that find no match are removed, and new ones that find none are put. */
+    /** Finds the changes by iterating both maps together. Unmatched old entries count as removed, new ones as put. */
     private void compare(List<Object> removed, List<Object> put) {
         Iterator<Map.Entry<Object, Object>> before = frozen.entrySet().iterator();
         Map.Entry<Object, Object> old = before.hasNext() ? before.next() : null;
         Set<Object> passed = new HashSet<>();
-        // In the order of insertion, an old entry that is passed over has gone or has moved to the end.
+        // In an insertion-ordered map, a skipped old entry was removed or has moved to the end.
         boolean appends = live instanceof LinkedHashMap<?, ?>;
         for (Map.Entry<Object, Object> now : live.entrySet()) {
             while (old != null

@@ -29,7 +29,8 @@ record Note(long position, int id, int flags, String form, int capacity, List<St
     static final int INITIAL = 1;
 
     /**
-     * The value has the class that the constructor gives its field. A build with another constructor ignores the form.
+     * Flag: the value has the same class as its field's initial value. A build whose constructor creates another class
+     * ignores the form.
      */
     static final int LIKE_INITIAL = 2;
 

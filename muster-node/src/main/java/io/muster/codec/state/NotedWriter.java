@@ -18,7 +18,7 @@ final class NotedWriter implements Tracker {
     private final @Nullable Subclasses subclasses;
     private final List<Note> notes = new ArrayList<>();
 
-    /** For each note, the number of occurrences that precede its value. */
+    /** For each note, the number of occurrences (see {@code Tracker.isOccurrence}) that precede its value. */
     private final List<Integer> ordinals = new ArrayList<>();
 
     private boolean measuring;
@@ -50,7 +50,7 @@ final class NotedWriter implements Tracker {
         return !notes.isEmpty();
     }
 
-    /** Returns whether the notes say no more of the field than the form of a container that nothing else refers to. */
+    /** Returns whether the field's notes record neither a shared object nor a wrapper. */
     boolean isUnshared() {
         return notes.stream().allMatch(note -> note.id() == 0 && note.wrappers().isEmpty());
     }
@@ -63,7 +63,7 @@ final class NotedWriter implements Tracker {
             try {
                 write(Packer.discarding(this), field);
             } catch (NotEncodableException e) {
-                // Any other failure occurs again when the field is written, after those of the earlier fields.
+                // Ignore other failures. They recur when the field is written, so earlier fields report theirs first.
                 if (!(e.getCause() instanceof Measured)) {
                     notes.clear();
                 }

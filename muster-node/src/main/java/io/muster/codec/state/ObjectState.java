@@ -154,7 +154,7 @@ public final class ObjectState {
                 .sum();
     }
 
-    /** Returns what computes the present {@link #digest} once, on any thread. */
+    /** Captures the current state, and returns a supplier of its {@link #digest}, to be called once on any thread. */
     public LongSupplier freezeDigest(Object instance) {
         check(instance);
         List<LongSupplier> frozen =
@@ -162,7 +162,7 @@ public final class ObjectState {
         return () -> frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(fields.size(), Digests::then);
     }
 
-    /** Returns the codec of each field under each of its names, which begin with {@code prefix}. */
+    /** Returns the codec of each field, keyed by {@code prefix} plus each current or former name of the field. */
     public SortedMap<String, List<TypeCodec<?>>> places(String prefix) {
         SortedMap<String, List<TypeCodec<?>>> places = new TreeMap<>();
         for (StateField field : fields) {

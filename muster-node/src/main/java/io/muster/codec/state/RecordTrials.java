@@ -19,7 +19,10 @@ final class RecordTrials {
 
     private final Map<Class<?>, Integer> trials = new HashMap<>();
 
-    /** Tries a value if it is a small record, and one of the first of its class. */
+    /**
+     * Encodes and decodes a value, and reports to {@code changes} if that alters or rejects it. Only small records are
+     * tested, and only the first few of each class.
+     */
     void check(Shape<Object> shape, Object value, Consumer<String> changes) {
         Class<?> type = value.getClass();
         if (!type.isRecord()

@@ -37,13 +37,13 @@ final class Restorer implements NoteReader {
     /** The shared objects that have been decoded, by id. */
     private final Map<Integer, Decoded> decoded = new HashMap<>();
 
-    /** The objects of a constructor into which shared objects are decoded, by id. */
+    /** The constructor-created objects into which shared objects are to be decoded, by id. */
     private final Map<Integer, Object> initials = new HashMap<>();
 
     /** The collections and maps among the shared objects. */
     private final Set<Object> sharedContainers = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    // The field that is being read.
+    // The notes of the field that is being read.
     private List<Note> notes = List.of();
     private @Nullable Subclasses subclasses;
     private long start;
@@ -53,7 +53,10 @@ final class Restorer implements NoteReader {
 
     private record Decoded(Object object, Shape<?> shape) {}
 
-    /** Makes the first reference to a state field's object restore it in place, even if that is in another field. */
+    /**
+     * Registers the initial object of a state field whose value is shared. The first reference to the value is then
+     * decoded into that object, even if the reference is in another field.
+     */
     void expect(List<Note> ofField, @Nullable Object initial) {
         Note first = ofField.isEmpty() ? Note.NONE : ofField.getFirst();
         if (initial != null && first.has(Note.INITIAL) && first.id() != 0) {
@@ -125,7 +128,10 @@ final class Restorer implements NoteReader {
         return declared(shape).isInstance(wrapped) ? wrapped : target;
     }
 
-    /** Returns whether a container followed its constructor, which now creates another kind. */
+    /**
+     * Returns whether the stored container was of the kind that the constructor created, but the current constructor
+     * creates another kind.
+     */
     private static boolean constructorHasChanged(Note note, Wrappers.Unwrapped model) {
         if (!note.has(Note.LIKE_INITIAL)) {
             return false;
@@ -209,7 +215,7 @@ final class Restorer implements NoteReader {
         if (made != null && declared(shape).isInstance(made)) {
             return made;
         }
-        // The declared type has changed.
+        // The recorded form does not fit, because the declared type has changed. Use that type's default class.
         Object usual = shape.missing();
         return usual != null && ContainerForms.replaceContent(usual, content, 0) ? usual : content;
     }
@@ -236,7 +242,10 @@ final class Restorer implements NoteReader {
         };
     }
 
-    /** Returns whether an object can still be shared with a reference. The type of one of them may have changed. */
+    /**
+     * Returns whether a reference of the given shape can reuse an already decoded object. The declared type of either
+     * reference may have changed since the snapshot.
+     */
     private static boolean fits(Shape<?> shape, Decoded known) {
         return shape == known.shape() || (declared(shape).isInstance(known.object()) && related(shape, known.shape()));
     }

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A state field of an object, with its id, accessors and codec. */
 public final class StateField {
-    /** The number of elements from which a digest would hold up writes for milliseconds. */
+    /**
+     * The fewest elements for which a field is hashed later, because hashing them would delay writes for milliseconds.
+     */
     private static final int HASHED_LATER_MIN = 50_000;
 
     private final StoredNames owner;
@@ -124,7 +126,10 @@ public final class StateField {
         return MapChanges.patch(in, codec.shape(), getter.get(instance));
     }
 
-    /** A build in which the field was not final may have put another kind of collection there. */
+    /**
+     * Moves decoded content into the initial container of a final field, and returns whether it succeeded. A build in
+     * which the field was not final may have stored another kind of collection.
+     */
     @SuppressWarnings("ReferenceEquality") // a list that was decoded in place must not be cleared
     private static boolean refills(Object initial, Object value, Note note) {
         Wrappers wrappers = new Wrappers();
@@ -133,7 +138,7 @@ public final class StateField {
                         || ContainerForms.replaceContent(initial, value, 0));
     }
 
-    /** Returns the digest of a small value, and of a large one only its number of elements. */
+    /** Returns the digest of the field. For a large value, it covers only the number of elements. */
     long boundedDigest(Object instance) {
         Object value = getter.get(instance);
         return ValueCount.isSmall(codec.shape(), value)
@@ -159,7 +164,7 @@ public final class StateField {
         return plain && ValueCount.knownSize(shape, getter.get(instance)) >= HASHED_LATER_MIN;
     }
 
-    /** Returns what computes the present {@link #digest} on any thread. */
+    /** Captures the field's current value, and returns a supplier of its {@link #digest} that any thread may call. */
     @SuppressWarnings("unchecked") // the value has the type of the shape
     LongSupplier freezeDigest(Object instance) {
         if (!isHashedLater(instance)) {
@@ -174,7 +179,8 @@ public final class StateField {
     }
 
     /**
-     * Returns the number of elements that {@link #freezeDigest} hashes at once. Those of primitive arrays are cheap.
+     * Returns the number of elements that {@link #freezeDigest} hashes at once. Primitive arrays are cheap and count as
+     * 0.
      */
     long elementsHashedAtOnce(Object instance) {
         Object value = getter.get(instance);
