@@ -144,7 +144,8 @@ public final class PeerAdmission implements HandshakePolicy {
                     ? HandshakeInfo.Admission.AGAIN
                     : votes ? HandshakeInfo.Admission.VOTER_ANEW : HandshakeInfo.Admission.LEARNER_ANEW;
         }
-        // A group that has removed this node while it was down shows no leader. A member's request has no effect.
+        // Also asks to join if a group has no known leader: it may have removed this node while it was down. If this
+        // node is still a member, the request has no effect.
         rejoins |= temporary && !logs.allLed();
         if (leaving || config.client() || (logs.knowsAllStaticGroups() && !rejoins)) {
             return HandshakeInfo.Admission.NOTHING;
@@ -162,12 +163,12 @@ public final class PeerAdmission implements HandshakePolicy {
                 || requestedAdmission == HandshakeInfo.Admission.LEARNER;
     }
 
-    /** Stops asking to join, because this node is about to leave if it is a temporary member. */
+    /** Makes a temporary member stop asking to join, because it is about to leave. Does nothing on other members. */
     public void leave() {
         leaving = temporary;
     }
 
-    /** Takes a peer's answer to a probe, which tells whether this node is still a member. */
+    /** Handles a peer's answer to a probe, which tells whether this node is still a member. */
     public void onAnswer(Hello theirs) {
         removal.onAnswer(theirs, logs.membershipVersion(self), environment.nanoTime());
     }
@@ -293,7 +294,7 @@ public final class PeerAdmission implements HandshakePolicy {
         HandshakeInfo handshake = theirs.info();
         boolean member = logs.member(theirs.key()) != null;
         noteMove(theirs);
-        // A member's data loss is detected when it connects.
+        // Ignores the join request of a quarantined member without a log. Its data loss is detected when it connects.
         boolean wantsToJoin = handshake.requestedAdmission().joins()
                 && !(member && handshake.requestedAdmission().isQuarantinedWithoutLog());
         if (wantsToJoin && handshake.directoryId() != 0) {
@@ -306,7 +307,10 @@ public final class PeerAdmission implements HandshakePolicy {
         }
     }
 
-    /** Only a changed address counts, because the configured one may lead to the advertised one through a proxy. */
+    /**
+     * Records a move if a member advertises another address than before. The configured address is not compared,
+     * because it may lead to the advertised one through a proxy.
+     */
     private void noteMove(Hello theirs) {
         Membership.Member member = logs.member(theirs.key());
         if (member != null && theirs.key() != self && theirs.cluster().known()) {
@@ -318,7 +322,10 @@ public final class PeerAdmission implements HandshakePolicy {
         }
     }
 
-    /** Returns a member that has not shown a level, or null. It considers all groups, because a shard can move. */
+    /**
+     * Returns the id of a member with state that has not reported at least {@code level} in its handshake, or null.
+     * Checks the members of all groups, because a shard can move.
+     */
     public @Nullable String memberBelow(int level) {
         return logs.groups().get().stream()
                 .flatMap(group -> Stream.ofNullable(peerRegistry.memberBelow(level, group.membership())))
@@ -326,7 +333,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 .orElse(null);
     }
 
-    /** Passes on the new addresses that members have told in their probes since the last call. */
+    /** Passes to {@code receiver} the new addresses that members have reported in their probes since the last call. */
     public void takeMoves(BiConsumer<Long, String> receiver) {
         moves.forEach(receiver);
         moves.clear();
@@ -406,7 +413,7 @@ public final class PeerAdmission implements HandshakePolicy {
         return logs.knowsAnyGroup();
     }
 
-    /** Returns the policy that a client uses instead of this one. */
+    /** Returns the handshake policy that this node uses if it is a client. */
     public ClientAdmission asClient() {
         return asClient;
     }

@@ -90,14 +90,14 @@ public final class PeerRegistry {
         Set<Integer> unknown = null;
         // A witness applies no commands.
         if (!handshake.witness() && !commands.isEmpty() && !handshake.commands().equals(commands)) {
-            // A peer that lists no commands may know all of them.
+            // If the peer lists no commands, none counts as lacking, because it may know all of them.
             unknown = handshake.commands().isEmpty() ? new TreeSet<>() : new TreeSet<>(commands);
             unknown.removeAll(handshake.commands());
         }
         Peer old = peer(key);
         put(key, new Peer(handshake, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, handshake.labels());
-        // This node may have been upgraded since it has recorded the peer.
+        // Updates the stored hash of the services, because this node may have been upgraded since it recorded the peer.
         NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
         int services = servicesOf(handshake);
         if (known != null
@@ -108,7 +108,9 @@ public final class PeerRegistry {
         }
     }
 
-    /** Returns a hash of the commands of the services that both this node and a peer know; 0 if there is none. */
+    /**
+     * Returns a hash of the ids of the service commands that both this node and a peer know, or 0 if they share none.
+     */
     int servicesOf(HandshakeInfo handshake) {
         return hash(serviceCommands.stream().filter(handshake.commands()::contains));
     }
@@ -117,7 +119,7 @@ public final class PeerRegistry {
         return numbers.sorted().reduce(0, (sum, number) -> Integer.rotateLeft((sum + number) * 0x9E3779B1, 15));
     }
 
-    /** Answers the requests for what this node has recorded about a peer. */
+    /** Registers the handler that answers requests for this node's {@code PeerRecord} of a peer. */
     public void serveRecords(Requests requests) {
         requests.serve(
                 PeerRecord.TOPIC,
@@ -244,7 +246,7 @@ public final class PeerRegistry {
         if (peer == null) {
             return logged;
         }
-        // The peer may have come with another directory since, under which it was just readmitted.
+        // The stored identity may be outdated: the peer may just have been readmitted with another directory.
         HandshakeInfo last = of(key);
         boolean present = last == null || last.directoryId() == peer.directoryId();
         boolean usesReportedId =
@@ -360,7 +362,10 @@ public final class PeerRegistry {
                 .toList();
     }
 
-    /** Returns the id of a member that keeps state and has not shown a {@link HandshakeInfo#level}, or null. */
+    /**
+     * Returns the id of a member that keeps state and has not reported a {@link HandshakeInfo#level} of at least {@code
+     * level}, or null.
+     */
     @Nullable
     String memberBelow(int level, Membership members) {
         for (Membership.Member member : members.members()) {

@@ -4,17 +4,20 @@ import io.muster.wire.Hello;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that a peer does not know this node as a member. A node that was removed while it was down still finds
- * itself in its own log, and learns of the removal only in this way.
+ * Remembers a peer's report that this node is not a member. A node that was removed while it was down is still listed
+ * in its own log, and learns of the removal only from such a report.
  *
- * <p>The event loop writes it; any thread may read it.
+ * <p>The event loop writes the state; any thread may read it.
  */
 final class RemovalNotice {
 
     private volatile @Nullable String peer;
     private long heardAt;
 
-    /** Takes the answer to a probe. A peer whose log is older than this node's may not have seen it join yet. */
+    /**
+     * Handles the answer to a probe. A report of removal counts only if the peer's membership is newer than this
+     * node's, because a peer with an older log may not have seen this node join yet.
+     */
     void onAnswer(Hello theirs, long ownVersion, long now) {
         if (!theirs.info().knowsPeer() && theirs.info().membershipVersion() > ownVersion) {
             peer = theirs.nodeId();

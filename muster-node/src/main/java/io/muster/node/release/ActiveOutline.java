@@ -12,19 +12,20 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets the {@link CodeOutline} of the active release for a standby, from this node's file or from a member, and
- * compares it with that of this node's build. The agent calls {@link #step}; any thread may call the other methods.
+ * Obtains the {@link CodeOutline} of the active release for a standby, from this node's outline file or from a member,
+ * and compares it with the outline of this node's build. The {@code ReleaseAgent} calls {@link #step}; any thread may
+ * call the other methods.
  */
 final class ActiveOutline {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * What is known of a release.
+     * The result of comparing this build with a release.
      *
-     * @param outline its outline, or null if no member that was asked has one
-     * @param misread why this build would misread its state, or null
+     * @param outline the release's outline, or null if no member that was asked has one
+     * @param misread why this build would misread the release's state, or null
      * @param conflict why calls would fail while both builds run, or null
-     * @param conflictIfLarge the same for a state that is too large to be copied for a read
+     * @param conflictIfLarge like {@code conflict}, but for a state that is too large to be copied for a read
      */
     private record Known(
             long release,
@@ -47,7 +48,7 @@ final class ActiveOutline {
         this.own = encoded == null ? null : CodeOutline.decode(encoded);
     }
 
-    /** Does what is due. */
+    /** On a standby, loads or requests the active release's outline and compares it, unless that is done already. */
     void step(ReleaseView view, Runnable wake) {
         long active = view.ledger().active();
         file.onActive(group.id(), active);
@@ -108,7 +109,7 @@ final class ActiveOutline {
         return own == null || known.release == view.ledger().active();
     }
 
-    /** Returns whether the outline is known, which shows that the replicas can prepare a switch. */
+    /** Returns whether the active release's outline is known, which shows that its replicas can prepare a switch. */
     boolean isKnown(ReleaseView view) {
         Known now = known;
         return now.release == view.ledger().active() && now.outline != null;
@@ -128,7 +129,7 @@ final class ActiveOutline {
         return now.release != view.ledger().active() ? null : copiesState ? now.conflict : now.conflictIfLarge;
     }
 
-    /** Returns those of some writes that this build may apply differently from the active release. */
+    /** Returns those of {@code writes} that this build may apply differently from the active release. */
     List<String> changed(ReleaseView view, Collection<String> writes) {
         Known now = known;
         if (view.ledger().active() == group.state().release().formerId()) {

@@ -9,11 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Proposes the chunks of one copy of a state, a few at a time, until the log has them all. Confined to the agent. */
+/**
+ * Proposes the chunks of one copy of a state, a few at a time, until the log has them all. Confined to the {@code
+ * ReleaseAgent}.
+ */
 final class ChunkSender {
     private static final long RESEND_NANOS = Duration.ofMillis(500).toNanos();
 
-    /** Writes and heartbeats queue behind these bytes. */
+    /** The limit on chunk bytes in flight. It is small because writes and heartbeats queue behind them. */
     private static final long WINDOW_BYTES_MAX = 2 << 20;
 
     private final ReleasedGroup group;
@@ -29,7 +32,7 @@ final class ChunkSender {
     /**
      * Prepares to send chunks that may not exist yet.
      *
-     * @param index the index of the seal or the preparation
+     * @param index the index of the {@code Seal} or {@code Prepare} entry for which the state is copied
      * @param id identifies the copy among all that any node sends
      */
     ChunkSender(ReleasedGroup group, long index, long id, CompletableFuture<List<Payload>> chunks) {
@@ -41,7 +44,10 @@ final class ChunkSender {
         this.movedAt = group.now();
     }
 
-    /** Returns whether the copy is still wanted: it belongs to an index, and no other donor has taken over. */
+    /**
+     * Returns whether this copy is still needed: it was made for the index {@code current}, and no other node has taken
+     * over the sending.
+     */
     boolean isWanted(long current, Switch.Base progress) {
         return index == current && (attempt == 0 || progress.attempt() < attempt || progress.donor() == id);
     }
@@ -54,7 +60,7 @@ final class ChunkSender {
                 : null;
     }
 
-    /** Proposes the chunks that are due. */
+    /** Proposes the next chunks that fit in the window, and resends chunks if the log has made no progress. */
     void send(Switch.Base progress) {
         if (chunks.state() != Future.State.SUCCESS) {
             return;

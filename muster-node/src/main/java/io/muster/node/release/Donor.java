@@ -20,13 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the baseline of a preparation and the base of a switch into the log. It lets a better donor go first, and
- * takes over if that one makes no progress. Confined to the agent, except for {@link #offer}.
+ * Copies state into the log for the next release: the baseline (the large maps, copied while writes continue) during a
+ * preparation, and the base during a switch. The node that sends a copy is its donor. This node lets a better donor go
+ * first, and takes over if that one makes no progress. Confined to the {@code ReleaseAgent}, except for {@link #offer}.
  */
 final class Donor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** What a replica without a baseline sends, so that the switch goes on with the whole state. */
+    /** The placeholder that a replica without a baseline sends, so that the switch copies the whole state instead. */
     private static final List<Payload> NO_BASELINE = List.of(Payload.wrap(new byte[1]));
 
     private static final long HEAD_START_NANOS = Duration.ofSeconds(1).toNanos();
@@ -70,9 +71,9 @@ final class Donor {
     }
 
     /**
-     * Does what is due for a preparation.
+     * Starts or continues to send the baseline for a preparation, unless another donor goes first.
      *
-     * @param stalledNanos the time since it last made progress
+     * @param stalledNanos the time since the preparation last made progress
      */
     void step(ReleaseView view, Preparation preparation, long stalledNanos, Runnable wake) {
         Switch.Base copy = preparation.copy();
@@ -91,7 +92,7 @@ final class Donor {
         }
     }
 
-    /** Does what is due for a pending switch. */
+    /** Starts or continues to send the base for a pending switch, unless another donor goes first. */
     void step(ReleaseView view, Switch pending, long stalledNanos, Runnable wake) {
         if (!continues(pending.seal(), pending.base())) {
             CompletableFuture<List<Payload>> base = choose(view, pending, stalledNanos, wake);
@@ -101,7 +102,9 @@ final class Donor {
         }
     }
 
-    /** Goes on with this node's copy. Returns false if the log needs a copy, and this node is sending none. */
+    /**
+     * Continues to send this node's copy, if any. Returns false if the log needs a copy and this node is sending none.
+     */
     private boolean continues(long index, Switch.Base progress) {
         if (progress.isComplete() || (sender != null && !sender.isWanted(index, progress))) {
             sender = null;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
 public final class OutlineFile {
-    /** Stands for the last build that has started, in place of a release. */
+    /** The pseudo release id under which the outline of the most recently started build is stored. */
     static final long LAST_BUILD = 0;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -57,7 +57,7 @@ public final class OutlineFile {
         if (files.exists(NAME)) {
             read();
         }
-        // The first entry holds only the initial members.
+        // A log with at most one entry counts as new, because the first entry holds only the initial members.
         mayBeNew |= storage.log().groups().stream()
                 .allMatch(group -> storage.log().restored(group).terms().lastIndex() <= 1);
     }
@@ -81,7 +81,8 @@ public final class OutlineFile {
             }
             stored = content;
         } catch (UncheckedIOException e) {
-            // A later attempt may succeed, and without the outlines a changed type could be misread.
+            // Fails instead of ignoring the file: a later read may succeed, and without the outlines a changed type
+            // could be misread.
             StorageException failure = new StorageException(
                     StorageException.Reason.FAILED,
                     Outcome.DEFINITE,
@@ -101,12 +102,12 @@ public final class OutlineFile {
         return groups.computeIfAbsent(group, any -> new Group());
     }
 
-    /** Returns whether this version has created the data directory, so that its cluster may have begun with it. */
+    /** Returns whether the cluster may be new: a Muster version that writes this file created the data directory. */
     synchronized boolean mayBeNew() {
         return mayBeNew;
     }
 
-    /** Returns the release that was active when this node last knew it, or 0. */
+    /** Returns the group's active release as this node last recorded it, or 0. */
     synchronized long active(int group) {
         return of(group).active;
     }

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The entries that a standby has passed since its newest snapshot. Confined to its caller. */
+/**
+ * The log entries that a standby has not applied since its newest snapshot, read back for a replay. Confined to its
+ * caller.
+ */
 final class PassedEntries {
     private final ReleasedGroup group;
     private final long seal;
@@ -81,7 +84,10 @@ final class PassedEntries {
         }
     }
 
-    /** Makes a base by applying the entries with this node's code, which has {@code changed} for some write or not. */
+    /**
+     * Builds a base by applying the entries with this node's code. {@code changed} tells whether that code may apply
+     * some write differently from the active release.
+     */
     CompletableFuture<List<Payload>> replay(boolean changed, LongConsumer running) {
         return group.tasks().baseOfReplay(seal, from, entries, changed, running);
     }

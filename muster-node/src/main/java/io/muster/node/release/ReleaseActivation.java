@@ -8,11 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the first release of a group may open. Earlier versions of Muster halt at a release entry, so all
- * members that keep state must have the key, and must run the code that has applied the commands so far.
+ * Finds out whether the first release of a group may open. Earlier versions of Muster halt at a release entry. All
+ * members that keep state must therefore have {@code muster.release} enabled, and must run the code that has applied
+ * the commands so far.
  *
- * <p>A group that has never had a command does not wait for equal code. If it is also new to this node, it does not
- * wait for absent members. A new cluster is thus protected from its first write.
+ * <p>A group that has never had a command does not wait for equal code. If the group is also new to this node, it does
+ * not wait for absent members either. A new cluster thus has releases from its first write.
  */
 final class ReleaseActivation {
 
@@ -31,13 +32,16 @@ final class ReleaseActivation {
         this.askAt = group.now();
     }
 
-    /** Returns what the last survey found against the first release, or null. Thread-safe. */
+    /** Returns why the last survey of the members did not allow the first release, or null. Thread-safe. */
     @Nullable
     String obstacle() {
         return obstacle;
     }
 
-    /** Continues the survey of the members, and returns whether the last one allows the first release. */
+    /**
+     * Continues to ask the members for their releases. Returns whether the last complete survey allows the first
+     * release.
+     */
     boolean survey(ReleaseView view) {
         if (!asking && group.now() - askAt >= 0) {
             asking = true;
@@ -58,7 +62,8 @@ final class ReleaseActivation {
 
     private void judge(ReleaseView view) {
         boolean unused = group.state().lastCommand() == 0;
-        // The first switch gives every replica the state of one, which may be the wrong one.
+        // Waits while the replicas differ: the first switch copies one replica's state to all, and it may be the wrong
+        // one.
         String found = group.state().divergence() == null ? null : "the replicas differ";
         possible = true;
         for (Map.Entry<Long, CompletableFuture<byte[]>> each : answers.entrySet()) {
@@ -80,7 +85,10 @@ final class ReleaseActivation {
         obstacle = found;
     }
 
-    /** Without the key, only a leader that has applied its whole log knows that the group has never had a command. */
+    /**
+     * Returns whether this node may rely on its survey. Without {@code muster.release}, it must know that the group has
+     * never had a command, and only a leader that has applied its whole log knows that.
+     */
     private boolean knowsEnough() {
         return group.hasKey()
                 || (group.leads()

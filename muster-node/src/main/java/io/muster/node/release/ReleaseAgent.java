@@ -23,8 +23,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes this node's part in the switches of one group. Each step compares the applied log with what the node runs.
- * Safety depends on no timing here, because the replicas check each entry when they apply it.
+ * Proposes the log entries that this node contributes to the release switches of one group. Each step compares the
+ * applied log with the release that this node runs. Safety does not depend on this agent's timing, because the replicas
+ * check each entry when they apply it.
  */
 final class ReleaseAgent implements ReleasedState.Observer {
 
@@ -54,11 +55,11 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final AtomicBoolean started = new AtomicBoolean();
     private final Map<Class<?>, Proposed> proposed = new HashMap<>();
 
-    // The switch and the end of the previous one as of the last step, and when either last changed.
+    // The pending switch that the last step saw. The next fields hold its preparation and resolved index.
     private @Nullable Switch seen;
     private @Nullable Preparation seenPreparation;
     private long seenResolved;
-    // The preparations that have ended without a switch since the last one.
+    // The number of preparations that have ended without a switch since the last switch ended.
     private int abandoned;
     private long replicaSeenAt;
     private long steppedAt;
@@ -161,7 +162,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
     }
 
-    /** Does what is due, and returns whether to look again soon. */
+    /** Proposes whatever the state of the releases requires next. Returns whether the next step should follow soon. */
     private boolean step(ReleaseView view) {
         ReleaseLedger ledger = view.ledger();
         Switch pending = ledger.pending();
@@ -217,20 +218,21 @@ final class ReleaseAgent implements ReleasedState.Observer {
         seenPreparation = ledger.preparation();
         seenResolved = ledger.resolved();
         changedAt = group.now();
-        // The leader should move as soon as a switch ends.
+        // Checks this node's standing at once, so that leadership moves as soon as a switch ends.
         group.onLoop(group.local().driver()::checkStanding);
     }
 
     private void observeReplicas() {
         long now = group.now();
-        // After a pause of this process, every peer seems absent.
+        // Does not count a pause of this process as absence of the replicas: after a pause, every peer seems absent.
         replicaSeenAt =
                 group.replicas().isEmpty() ? replicaSeenAt + Math.max(0, now - steppedAt - IDLE.toNanos()) : now;
         steppedAt = now;
     }
 
     /**
-     * A brief absence must not begin a switch without its baseline, which would pause for the whole state.
+     * Returns whether no replica has been reachable for {@code ABSENCE_NANOS}. A briefer absence must not start a
+     * switch without a baseline, because writes would then pause while the whole state is copied.
      */
     private boolean areReplicasGone() {
         return steppedAt - replicaSeenAt >= ABSENCE_NANOS;
@@ -248,7 +250,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
     }
 
-    /** Proposes this node's announcement, and returns false if the log has it already. */
+    /** Proposes the entry that announces this node's release. Returns false if the log has that entry already. */
     private boolean announce(ReleaseView view) {
         long self = group.node().self();
         String problem = ReleaseEntry.text(Objects.requireNonNullElse(health.problem(view), ""));
@@ -284,7 +286,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
                 || group.now() - changedAt >= BACKOFF.after(failures).toNanos();
     }
 
-    /** A switch that ran out of time gets more of it. */
+    /** Returns the milliseconds that a switch may go without progress. The time doubles after each failed attempt. */
     private long patience(ReleaseView view) {
         Trial trial = view.trial();
         long millis = PATIENCE_MILLIS_MIN + (trial == null ? 0 : 4 * trial.nanos() / 1_000_000);
@@ -332,7 +334,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
             abort(pending, "most voters no longer run it");
         } else if (view.replica()
                 && stalled > Duration.ofMillis(pending.patienceMillis()).toNanos()) {
-            // Only a replica gives up, because only a replica could serve afterwards.
+            // Only a replica aborts a stalled switch, because only a replica could serve afterwards.
             abort(pending, "it made no progress for " + pending.patienceMillis() + " ms");
         } else {
             report(view, pending);
@@ -347,7 +349,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private void report(ReleaseView view, Switch pending) {
         long self = group.node().self();
-        // A quarantined directory may be an old copy, whose record is outdated.
+        // A quarantined node reports nothing: its directory may be an old copy with an outdated stop record.
         if (stopRecord != null
                 && stopRecord.opened() == view.ledger().opened()
                 && !pending.reports().containsKey(self)

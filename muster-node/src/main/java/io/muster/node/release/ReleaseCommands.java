@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** One command with which an operator ends the wait of a switch. Runs on the caller's thread. */
+/** Runs one operator command that lets a waiting release switch proceed. Runs on the caller's thread. */
 public final class ReleaseCommands {
 
     private static final Duration POLL = Duration.ofMillis(10);
@@ -43,14 +43,14 @@ public final class ReleaseCommands {
         return group.readers().stream().findFirst().orElseGet(this::replica);
     }
 
-    /** Waits until this standby stores a snapshot that covers all that it has seen committed. */
+    /** Waits until this standby stores a snapshot that covers all commands that it has seen committed. */
     public void fetchSnapshot() {
         long index = group.state().lastCommand();
         agent.snapshots().want(index);
         await("no snapshot was fetched from a replica", agent::wake, () -> group.snapshotIndex() >= index);
     }
 
-    /** Lets the switch that is due begin, whatever its pause. */
+    /** Approves the switch that is due, so that it begins however long it is expected to pause writes. */
     public void approve() {
         ReleaseView view = group.view();
         long target = group.desired(view);
@@ -63,7 +63,7 @@ public final class ReleaseCommands {
         });
     }
 
-    /** Lets the release whose trial has failed take the state without the values that it has no place for. */
+    /** Allows a release whose trial failed because it would lose values to load the state without those values. */
     public void acceptLoss() {
         long target = group.view().ledger().announcements().values().stream()
                 .filter(each -> each.problem().startsWith(Trial.LOSS))

@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the releases of one group for readiness, for callers and for operators. Readiness paces a rolling restart: a
- * new node stays unready while its trial has not passed or a switch is due. Thread-safe.
+ * Derives from the releases of one group whether this node is ready, why writes wait, and what operators are told.
+ * Readiness paces a rolling restart: a new node stays unready until its trial has passed, and while a switch is due.
+ * Thread-safe.
  */
 final class ReleaseHealth {
 
@@ -29,9 +30,10 @@ final class ReleaseHealth {
     private final TailReplay replay;
     private final Supplier<@Nullable String> obstacle;
 
-    // Whether this process has once met the conditions of a rollout. A later switch then leaves it ready.
+    // Whether this process has once met the readiness conditions of a rollout. If so, a later switch leaves it ready.
     private volatile boolean admitted;
-    // Whether it was ready while other members lacked the key. It then stays so when the first release opens.
+    // Whether this node was ready while the first release could not open, as when other members lacked {@code
+    // muster.release}. If so, it stays ready when that release opens.
     private volatile boolean early;
     private volatile boolean stalled;
 
@@ -42,7 +44,7 @@ final class ReleaseHealth {
         this.obstacle = obstacle;
     }
 
-    /** Records what only the agent knows: for how long a pending switch has made no progress. */
+    /** Records whether the pending switch is stalled, which only the agent knows, and updates {@code admitted}. */
     void update(ReleaseView view, long stalledNanos) {
         stalled = stalledNanos > STALLED_NANOS;
         if (!admitted && view.ledger().active() != 0 && whyNotAdmitted(view) == null) {
@@ -54,7 +56,7 @@ final class ReleaseHealth {
         return !view.replica() && (!admitted || group.desired(view) == group.own());
     }
 
-    /** Returns why this standby's release cannot take the state, or null if it can or need not. */
+    /** Returns why this standby's release cannot take over the state, or null if it can or needs no trial. */
     @Nullable
     String problem(ReleaseView view) {
         Trial trial = view.trial();
@@ -65,13 +67,15 @@ final class ReleaseHealth {
         if (problem == null && trial != null) {
             problem = trial.problem(view.ledger().acceptsLossBy(group.own()));
         }
-        // Without a replica, no call is made while both builds run.
+        // Conflicts matter only while a replica runs: otherwise no call is made between the two builds.
         return problem != null || trial == null || admitted || group.replicas().isEmpty()
                 ? problem
                 : outline.conflict(view, trial.pause().bytes() < ReplicaReads.COPY_BYTES_MAX / 2);
     }
 
-    /** Returns whether the switch to this node's release begins with a copy of the baseline. */
+    /**
+     * Returns whether the switch to this node's release is prepared by copying the large maps while writes continue.
+     */
     boolean prepares(ReleaseView view) {
         Trial trial = view.trial();
         return trial != null
@@ -80,7 +84,7 @@ final class ReleaseHealth {
                 && outline.isKnown(view);
     }
 
-    /** Returns whether all is known on which {@link #pause} depends. */
+    /** Returns whether this node knows enough for {@link #pause} to predict the pause of a switch. */
     boolean predicts(ReleaseView view) {
         return needsTrial(view) && outline.isSettled(view) && !group.replicas().isEmpty();
     }
@@ -99,7 +103,7 @@ final class ReleaseHealth {
         if (group.desired(view) != group.own() || !outline.isSettled(view) || problem(view) != null) {
             return false;
         }
-        // Without a replica, no caller is served anyway, and loading the base is the trial.
+        // Without a replica, needs no trial or approval: no caller is served anyway, and loading the base is the trial.
         return group.replicas().isEmpty()
                 || (view.trial() != null && awaitsApproval(view) == null && !group.isDisputed());
     }
@@ -164,7 +168,7 @@ final class ReleaseHealth {
                     + " this node runs another release, and has not finished its trial with the group's state";
         }
         long desired = group.desired(view);
-        // A release that has failed its trial does not come, and the rollout that replaces it must go on.
+        // Does not wait for a release that has failed its trial, because the rollout that replaces it must go on.
         boolean failed = view.ledger().announcements().values().stream()
                 .anyMatch(each -> each.release() == desired
                         && desired != group.own()
@@ -254,7 +258,9 @@ final class ReleaseHealth {
                 .orElse(null);
     }
 
-    /** Runs for every write on the leader, so the usual case does no more than read fields. */
+    /**
+     * Returns why writes must wait, or null. Runs for every write on the leader, so the usual case only reads fields.
+     */
     @Nullable
     String whyWritesWait() {
         ReleaseView view = group.view();
@@ -281,7 +287,7 @@ final class ReleaseHealth {
                 : null;
     }
 
-    /** Returns the status, or null if the group has neither the key nor a release. */
+    /** Returns the status, or null if {@code muster.release} is not enabled and the log has no release entry. */
     @Nullable
     ReleaseStatus status() {
         ReleaseView view = group.view();

@@ -12,7 +12,7 @@ import java.lang.System.Logger.Level;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Logs each change in the releases of one group once. Confined to the agent. */
+/** Logs each change in the releases of one group once. Confined to the {@code ReleaseAgent}. */
 final class ReleaseLog {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -59,7 +59,7 @@ final class ReleaseLog {
         warning = current;
     }
 
-    /** Tells once that a group which might have been new has begun without releases. */
+    /** Logs, once, that a possibly new group has begun without releases because of {@code obstacle}. */
     void onAsks(boolean asks, @Nullable String obstacle) {
         if (asked && !asks && obstacle != null) {
             LOG.log(

@@ -49,7 +49,7 @@ final class ReleaseRequests {
                         || known.reason() == RequestException.Reason.HANDLER_FAILED);
     }
 
-    /** Answers a request whose operation and group have been read. */
+    /** Answers a request. The caller has already read the operation and the group id from {@code in}. */
     static CompletableFuture<byte[]> answer(ReleasedGroup group, OutlineFile outlines, int operation, Unpacker in) {
         if (operation != RELEASE) {
             return Resync.answer(group, in.integer());

@@ -21,26 +21,29 @@ final class ReleasedGroup extends GroupAccess {
     private final ReleaseTasks tasks;
     private final ReleaseKey.Mode mode;
 
-    /** {@code mode} is {@code OFF} for a node without the key whose cluster cannot be new. */
+    /** Creates the group. {@code mode} is {@code OFF} if {@code muster.release} is unset and the cluster is not new. */
     ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, ReleaseKey.Mode mode) {
         super(local, access);
         this.tasks = tasks;
         this.mode = mode;
     }
 
-    /** Returns whether the configuration asks for releases. */
+    /** Returns whether the property {@code muster.release} enables releases. */
     boolean hasKey() {
         return mode == ReleaseKey.Mode.ON;
     }
 
-    /** Returns whether this node asks for releases. Without the key it does so only before the first write. */
+    /**
+     * Returns whether this node asks for releases. If {@code muster.release} is not set, it does so only before the
+     * first write, or once the log has a release entry.
+     */
     boolean asksForReleases() {
         return hasKey()
                 || (mode == ReleaseKey.Mode.IF_NEW
                         && (state().lastCommand() == 0 || !view().ledger().isEmpty()));
     }
 
-    /** Returns whether this node is for development, and so must start without a person. */
+    /** Returns whether this node uses the development preset, and so must start without an operator's help. */
     boolean isForDevelopment() {
         return node().config().preset() == Preset.DEVELOPMENT;
     }

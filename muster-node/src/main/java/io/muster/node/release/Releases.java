@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the groups of a node that can switch between releases to their agents, and starts and stops these. */
+/** Creates, starts and stops a {@code ReleaseAgent} for each group of this node that can switch between releases. */
 public final class Releases {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -50,7 +50,7 @@ public final class Releases {
         this.outlines = outlines;
         this.key = ReleaseKey.of(node.config());
         this.durable = node.config().storage().dataDirectory() != null;
-        // A node without storage has no incarnation, but has a new directory id at each start.
+        // Identifies this process. A node without storage has no incarnation, but has a new directory id at each start.
         long process = storage.metadata().metadata().incarnation()
                 ^ storage.metadata().metadata().directoryId();
         groups.forEach((name, local) -> {
@@ -91,7 +91,9 @@ public final class Releases {
         return agent == null ? null : new StandbyGroup(agent.group(), agent.health());
     }
 
-    /** Answers a peer's request about the releases of a group, whose operation and group id have been read. */
+    /**
+     * Answers a peer's request about a group's releases. The caller has already read the operation and the group id.
+     */
     public CompletableFuture<byte[]> answer(int id, int operation, Unpacker in) {
         return agents.values().stream()
                 .filter(agent -> agent.group().id() == id)
@@ -121,7 +123,7 @@ public final class Releases {
                 group, outlines, process, record, () -> access.health().isStopping() || access.hasEnded());
         group.state().observe(agent, group.node().self(), process);
 
-        // Reads the application's files here, so that the event loop never does.
+        // Computes the release id now. That reads the application's files, which the event loop must never do.
         group.own();
         return agent;
     }
@@ -155,7 +157,8 @@ public final class Releases {
     }
 
     /**
-     * Proposes to end each preparation that prevents this node's last snapshot. Returns false if none does.
+     * Proposes to abort each switch preparation that prevents this node's final snapshot. Returns false if there is
+     * none.
      */
     public boolean endPreparations() {
         return agents.values().stream()
@@ -164,12 +167,14 @@ public final class Releases {
                 > 0;
     }
 
-    /** Ends the agents of a node that is stopping. */
+    /** Wakes the agents, so that they notice that the node is stopping and end. */
     public void stop() {
         agents.values().forEach(ReleaseAgent::wake);
     }
 
-    /** Saves the replicas of a node whose threads have ended, unless the monotonic time {@code deadline} passes. */
+    /**
+     * Takes the final snapshots after the node's threads have ended. Gives up at the monotonic time {@code deadline}.
+     */
     public void saveAtStop(long deadline) {
         for (ReleaseAgent agent : agents.values()) {
             if (durable && (agent.group().hasKey() || agent.group().state().hasActiveRelease())) {

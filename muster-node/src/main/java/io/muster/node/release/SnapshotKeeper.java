@@ -14,16 +14,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this node's snapshot recent between switches. A replica takes one after each switch, which frees the log of the
- * base. A standby fetches its snapshots from replicas, compacts behind them, and runs its trial on them. Confined to
- * the agent, except for {@link #want}.
+ * Keeps this node's snapshot recent between switches. A replica takes a snapshot after each switch, so that the copy of
+ * the base can be deleted from the log. A standby fetches its snapshots from replicas, compacts its log up to them, and
+ * runs its trial on them. Confined to the {@code ReleaseAgent}, except for {@link #want}.
  */
 final class SnapshotKeeper {
 
-    /** Lets the callers that waited for a switch finish before a snapshot holds up the applier. */
+    /** The delay of the snapshot after a switch, so that waiting callers finish before it holds up the applier. */
     private static final long AFTER_SWITCH_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** After loading a large state, the collector and the compiler need the processors for a while. */
+    /**
+     * The extra delay of that snapshot per copied byte. After a large state is loaded, the garbage collector and the
+     * JIT compiler need the processors for a while.
+     */
     private static final long NANOS_PER_COPIED_BYTE = 75;
 
     private static final long SETTLING_NANOS_MAX = Duration.ofSeconds(30).toNanos();
@@ -51,7 +54,7 @@ final class SnapshotKeeper {
         this.triedAt = group.now();
     }
 
-    /** Records the size of the baseline of a switch that has ended. */
+    /** Sets the extra delay of the next snapshot from the number of bytes that were copied ahead of a switch. */
     void onCopied(long bytes) {
         settlingNanos = Math.min(SETTLING_NANOS_MAX, bytes * NANOS_PER_COPIED_BYTE);
     }
@@ -62,7 +65,8 @@ final class SnapshotKeeper {
     }
 
     /**
-     * Does what is due while no switch is pending, and returns whether work remains.
+     * Takes or fetches snapshots, compacts the log and runs the trial as needed, while no switch is pending. Returns
+     * whether work remains.
      *
      * @param needsTrial whether this standby's readiness or a switch depends on its trial
      */
@@ -71,7 +75,7 @@ final class SnapshotKeeper {
             resolved = view.ledger().resolved();
             want(resolved);
             attempts = 0;
-            // A standby that is in no hurry lets the replicas finish their snapshots, which replace the older ones.
+            // A standby that needs no trial waits longer, so that the replicas first finish their new snapshots.
             nextAt = group.now() + (view.replica() || needsTrial ? 1 : 5) * AFTER_SWITCH_NANOS + settlingNanos;
             settlingNanos = 0;
         }
@@ -100,7 +104,10 @@ final class SnapshotKeeper {
         return true;
     }
 
-    /** A disputed snapshot may be the only copy of the right state. Only replicas that check each other replace it. */
+    /**
+     * Replaces this standby's disputed snapshot, but only if several sound replicas check each other. Otherwise the
+     * snapshot may be the only copy of the right state.
+     */
     private boolean resolveDispute() {
         List<Long> donors = group.peers(ReplicaStanding::givesState);
         DivergenceDetector detector = group.state().detector();
@@ -114,7 +121,9 @@ final class SnapshotKeeper {
         return true;
     }
 
-    /** Compacts a standby's log behind each snapshot, and a replica's behind the first one after a switch. */
+    /**
+     * Compacts a standby's log up to each new snapshot, and a replica's log up to the first snapshot after a switch.
+     */
     private void compact(ReleaseView view) {
         SnapshotMark mark = group.newestSnapshot();
         long index = mark == null ? 0 : mark.last().index();
@@ -133,7 +142,7 @@ final class SnapshotKeeper {
         SnapshotMark mark = group.newestSnapshot();
         long pause = trial == null ? 0 : Math.max(TRIAL_RETRY_NANOS, 20 * trial.nanos());
         boolean failed = trial != null && trial.problem(view.ledger().acceptsLossBy(group.own())) != null;
-        // The active release may since have removed the data that failed a trial.
+        // Repeats a failed trial after new commands, which may have removed the data that made it fail.
         boolean repeats = trial != null && failed && group.state().lastCommand() > trial.index();
         if (trial != null && (!repeats || group.now() - triedAt < pause)) {
             return;
@@ -154,7 +163,7 @@ final class SnapshotKeeper {
             running = group.takeSnapshot();
             nextAt = group.now() + RETRY.after(++attempts).toNanos();
         } else {
-            // The leader is first in the list, and is spared if a follower can serve.
+            // Reverses the list, which starts with the leader, so that followers are asked first.
             resync.step(group.replicas().reversed(), wanted.get(), wake);
         }
     }

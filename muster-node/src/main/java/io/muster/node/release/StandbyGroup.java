@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A group of a member that may be on standby. */
+/** The {@code RemoteGroup} through which a member routes a group's reads while it is on standby. */
 record StandbyGroup(ReleasedGroup group, ReleaseHealth health) implements RemoteGroup {
 
     @Override

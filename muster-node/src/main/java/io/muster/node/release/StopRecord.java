@@ -26,7 +26,9 @@ record StopRecord(long directoryId, long release, long opened, long lastCommand)
         return "%s/%08x.stop".formatted(DIRECTORY, group);
     }
 
-    /** Returns the record of a starting node if it still holds, and otherwise deletes it durably. */
+    /**
+     * Returns the group's stop record at startup if it is still valid. Otherwise deletes it durably and returns null.
+     */
     static @Nullable StopRecord recover(LogDevice files, ReleasedGroup group, long directoryId) {
         if (!files.exists(name(group.id()))) {
             return null;

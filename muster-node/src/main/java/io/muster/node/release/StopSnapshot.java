@@ -31,7 +31,8 @@ final class StopSnapshot {
             if (group.snapshotIndex() < lastCommand) {
                 save(group, mark, deadline);
             }
-            // A process that has not reached its own announcement may have applied less than an earlier one.
+            // Writes no record before this process has applied its own announcement: until then it may have applied
+            // less than an earlier process.
             if (view.announced() && view.ledger().active() != 0) {
                 new StopRecord(directoryId, group.own(), view.ledger().opened(), lastCommand).write(files, group.id());
             }

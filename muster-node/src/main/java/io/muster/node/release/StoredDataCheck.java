@@ -45,7 +45,9 @@ public final class StoredDataCheck {
     private final OutlineFile outlines;
     private final boolean thorough;
 
-    /** {@code thorough} makes the check load the data, and find every reason why the build cannot take it. */
+    /**
+     * Creates a check. If {@code thorough} is true, it also loads the data to find out whether the build can use it.
+     */
     public StoredDataCheck(MusterConfig config, NodeStorage storage, OutlineFile outlines, boolean thorough) {
         this.config = config;
         this.storage = storage;
@@ -54,7 +56,8 @@ public final class StoredDataCheck {
     }
 
     /**
-     * Records the outlines of the handlers as those of the last build. The handlers keep their states.
+     * Checks each group's data against its handler, and records the handlers' outlines as those of the last build. The
+     * handlers' states are left unchanged.
      *
      * @param ids the id of each group
      * @return why the build does not fit the data, starting with an error code, or null
@@ -115,7 +118,7 @@ public final class StoredDataCheck {
             }
             return problem;
         } catch (UnreadableStateException e) {
-            // Damage is no reason to give up the data.
+            // A damaged snapshot is not reported as a mismatch, because damage is no reason to discard the data.
             return e.getCause() instanceof SnapshotDamagedException ? null : e.getMessage();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

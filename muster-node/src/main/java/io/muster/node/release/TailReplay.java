@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the base of a switch from this standby's log, when no node of the active release runs and no snapshot covers
- * its last writes. That needs a build which has changed none of those writes, except in development. Confined to the
- * agent, except for {@link #obstacle}.
+ * Builds the base of a switch by replaying this standby's log. This is needed when no node of the active release runs
+ * and no snapshot covers its last writes. Except in development, this build must have changed none of those writes.
+ * Confined to the {@code ReleaseAgent}, except for {@link #obstacle}.
  */
 final class TailReplay {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -32,7 +32,7 @@ final class TailReplay {
     private volatile @Nullable String obstacle;
     private volatile @Nullable Running running;
 
-    /** The entry that the replay runs, and since when. */
+    /** The index of the entry that the replay is running, and the time at which it began. */
     private record Running(long index, long since) {}
 
     TailReplay(ReleasedGroup group, ActiveOutline outline) {
@@ -43,7 +43,8 @@ final class TailReplay {
     /** Returns why this node cannot replay the writes, or null if it has not found a reason. */
     @Nullable
     String obstacle() {
-        // Only a replica can void a write, and the status must say so before the liveness probe ends this process.
+        // Reports a hung write before the liveness probe ends this process. A standby cannot void it; only a replica
+        // can.
         long limit = Math.min(
                 WRITE_MAX.toNanos(), group.node().config().health().stuckAfter().toNanos() / 2);
         Running write = running;
@@ -66,7 +67,7 @@ final class TailReplay {
         obstacle = null;
     }
 
-    /** Does what is due, and returns the base once there is one. */
+    /** Continues to read and replay the log entries. Returns the base once it is complete, and null until then. */
     @Nullable
     List<Payload> step(ReleaseView view, Switch pending, Runnable wake) {
         if (seal != pending.seal()) {
@@ -103,7 +104,8 @@ final class TailReplay {
         List<String> changed = outline.changed(view, writes.keySet());
         String names = String.join(", ", changed.subList(0, Math.min(changed.size(), NAMES_MAX)));
         if (!changed.isEmpty() && !group.isForDevelopment()) {
-            // A member that starts later may know the outline of the active release.
+            // A later step may try again, because a member that starts later may know the outline of the active
+            // release.
             obstacle = "this build may have changed " + names;
             return;
         }

@@ -43,12 +43,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ReplicaReads {
-    /** The topic of the requests, which begin with an operation and the id of the group. Releases use 1 and 2. */
+    /**
+     * The topic of the requests, which begin with an operation and a group id. Operations 1 and 2 belong to releases.
+     */
     public static final String TOPIC = "muster.release";
 
     static final int READ = 3;
 
-    /** The last operation of the topic. */
+    /** The operation that fetches the next part of a large answer. It is the highest operation of the topic. */
     public static final int REST = 4;
 
     static final int ANSWERED = 0;
@@ -85,7 +87,7 @@ public final class ReplicaReads {
         }
     }
 
-    /** The bytes of a copy of the state, which refuses to exceed its limit. */
+    /** A buffer for a copy of the state, which throws if the copy exceeds {@code COPY_BYTES_MAX}. */
     private static final class BoundedCopy extends ByteArrayOutputStream {
         private boolean exceeded;
 
@@ -103,7 +105,7 @@ public final class ReplicaReads {
         }
     }
 
-    // Guarded by this.
+    // The large answers that callers have not fetched completely, by handle. Guarded by this.
     private final Map<Long, Kept> kept = new HashMap<>();
     private long handles;
     private final Map<Integer, LocalGroup> groups;
@@ -130,7 +132,10 @@ public final class ReplicaReads {
         return out.toByteArray();
     }
 
-    /** Answers a request whose operation and group have been read, or returns null if it is no read of such a group. */
+    /**
+     * Answers a request whose operation and group id the caller has read. Returns null if the request is not a read, or
+     * if this object does not serve the group.
+     */
     public @Nullable CompletableFuture<byte[]> serve(int id, int operation, Unpacker in) {
         LocalGroup group = groups.get(id);
         if (group == null || operation < READ) {
@@ -168,7 +173,8 @@ public final class ReplicaReads {
             if (query.length > 0) {
                 return encode(reads.readLocally(options, seen, () -> result(group, run(group, query))));
             }
-            // A copy that begins after this read is at least as recent.
+            // Waits for the requested consistency with an empty read. A copy that begins afterwards is at least as
+            // recent.
             var unused = reads.readLocally(options, seen, () -> true);
             return encode(
                     Objects.requireNonNull(copies.get(group.driver().id())).take(host, options.timeout()));
@@ -205,7 +211,7 @@ public final class ReplicaReads {
             out.checkSize();
             throw new UncheckedIOException(e);
         } catch (RuntimeException e) {
-            // The codec and the application may have wrapped the refusal.
+            // Checks the size again, because the codec or the application may have wrapped the Declined exception.
             out.checkSize();
             throw e;
         }
@@ -237,7 +243,7 @@ public final class ReplicaReads {
         if (kept.values().stream().mapToLong(each -> each.bytes.length).sum() + bytes.length > KEPT_BYTES_MAX) {
             throw new Declined(UNAVAILABLE, "too many large answers are under way");
         }
-        // The time keeps a handle of an earlier process from naming another answer.
+        // Handles are based on the time, so that a handle from an earlier process cannot match another answer.
         handles = Math.max(handles + 1, now);
         kept.put(handles, new Kept(bytes, now + KEEP_NANOS));
         return handles;

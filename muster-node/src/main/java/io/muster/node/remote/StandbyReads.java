@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the reads of a standby or a client to a replica, which runs them with the active release's code. A read that
- * cannot be sent, or that this code lacks, runs here on a copy of the state. Thread-safe.
+ * cannot be sent, or that the active release does not know, runs on this node with a copy of the state. Thread-safe.
  *
  * @param ended tells whether the node has stopped or halted
  */
@@ -102,8 +102,8 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
     }
 
     /**
-     * Tries a read on {@code nodes} in turn. It runs through {@code local} if they would not answer it as this node
-     * does, or once there are none.
+     * Tries a read on {@code nodes} in turn. Falls back to {@code local} if a node cannot answer the read as this node
+     * would, or once {@code nodes} is empty.
      */
     public <T extends @Nullable Object> T readOn(
             Supplier<List<String>> nodes,
@@ -178,7 +178,10 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
                     .orElse(null);
         }
 
-        /** Returns the call for the next attempt: one that has been answered, or else that to {@code node}. */
+        /**
+         * Returns the call for the next attempt: an open call whose answer has arrived, or else the call to {@code
+         * node}.
+         */
         Call next(String node) {
             Call call = answered();
             if (call == null) {
@@ -208,7 +211,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
             this.deadline = deadline;
         }
 
-        /** Begins an attempt, which sends its requests anew unless the last one has left the call open. */
+        /** Begins an attempt. It sends its requests again, unless the previous attempt has left the call open. */
         Call resume() {
             if (!open) {
                 sent.clear();

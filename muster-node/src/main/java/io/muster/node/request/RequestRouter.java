@@ -169,7 +169,7 @@ public final class RequestRouter {
         return handshake == null ? node.clients().contains(peer) : handshake.requests();
     }
 
-    /** Registers the receiver of a topic whose requests need no response. It runs on the event loop. */
+    /** Registers the receiver of a topic whose requests need no response. The receiver runs on the event loop. */
     public void onNotice(String topic, BiConsumer<Long, byte[]> receiver) {
         notices.put(topic, receiver);
     }
@@ -204,7 +204,8 @@ public final class RequestRouter {
         if (notice != null) {
             notice.accept(peer, request.body());
         } else if (request.topic().equals(WriteParents.TOPIC)) {
-            // Recorded on this thread, so that it precedes the write that follows on the connection.
+            // Records the trace parent on this thread, so that it is known before the write that follows on the
+            // connection.
             if (node.metrics().telemetry().tracesWrites()) {
                 node.metrics().telemetry().parents().receive(request.body());
             }
@@ -327,7 +328,7 @@ public final class RequestRouter {
     public void poll(long nowNanos) {
         tasks.drain(task -> task.work.run());
         if (!client) {
-            // A member would keep the labels of every client that it has met.
+            // Clients send no probes, because a member would then keep the labels of every client that it has met.
             probes.poll(nowNanos - origin);
         }
         while (!deadlines.isEmpty() && deadlines.first().deadline() <= nowNanos - origin) {

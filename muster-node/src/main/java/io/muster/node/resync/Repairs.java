@@ -91,7 +91,10 @@ public final class Repairs {
             }
         }
 
-        /** If the named donors have left or are on standby, a state that is not in doubt has come from them. */
+        /**
+         * Returns the members to copy from. If all named donors have left or are on standby, returns all members whose
+         * snapshots may be copied, because an undisputed state has then come from the named donors.
+         */
         private List<Long> donors() {
             List<Long> named = repair.donors().stream()
                     .filter(key -> group.local().status().membership().member(key) != null

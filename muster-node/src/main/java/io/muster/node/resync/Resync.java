@@ -33,7 +33,9 @@ public final class Resync {
     /** The name of the request within its topic. */
     public static final String STEP = "SNAPSHOT";
 
-    /** A request can be lost, and a large snapshot takes long. So each request waits longer than the one before. */
+    /**
+     * How long to wait for an answer. A request can be lost and a large snapshot takes long, so the timeout doubles.
+     */
     private static final ExponentialBackoff ANSWER_TIMEOUT =
             ExponentialBackoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(1));
 
@@ -55,7 +57,10 @@ public final class Resync {
         this.offeredAt = nextAt;
     }
 
-    /** Returns the header of this node's newest snapshot for a peer, after taking one if none includes an index. */
+    /**
+     * Answers a peer with the header of this node's newest snapshot. First takes a snapshot if none includes the index
+     * {@code least} and this node can take one that does.
+     */
     public static CompletableFuture<byte[]> answer(GroupAccess group, long least) {
         ReplicaStanding own = group.state().standing();
         boolean takes = own.givesSnapshot()
@@ -79,7 +84,8 @@ public final class Resync {
     }
 
     /**
-     * Does what is due to get a snapshot that includes the index {@code least}.
+     * Takes the next step towards a snapshot that includes the index {@code least}: asks a member, or starts the
+     * download.
      *
      * @param members the keys of the members to ask, in turn; those that may not give their state are left out
      * @param wake called when an answer has arrived
@@ -113,7 +119,7 @@ public final class Resync {
     private void ask(long least, Runnable wake) {
         long commit = group.local().status().commit();
         if (commit < least) {
-            // An idle group has no such state. A session that expires at once is an entry that changes nothing.
+            // An idle group would never reach that index, so this appends a no-op: a session that expires at once.
             group.propose(Envelope.open(group.access().environment().random().nextLong(1, Long.MAX_VALUE), 1, commit));
             nextAt = group.now() + RETRY.first().toNanos();
             return;
@@ -145,7 +151,8 @@ public final class Resync {
     private void download(@Nullable SnapshotMark mark, long least) {
         if (mark != null && mark.last().index() >= least) {
             offeredAt = group.now();
-            // The Raft replica keeps a snapshot without restoring it only if the log has committed its entries.
+            // Waits until the snapshot's entries are committed here. Only then does the Raft replica keep the snapshot
+            // without restoring it.
             if (group.local().status().commit() < mark.last().index()) {
                 return;
             }

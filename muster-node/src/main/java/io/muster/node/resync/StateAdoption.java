@@ -27,11 +27,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Makes all replicas of a group take the state of one that an operator has chosen.
+ * Makes all replicas of a group take the state of one replica that an operator has chosen.
  *
- * <p>The other replicas first stop, so that they no longer dispute that state. Each then goes through the same
- * repair as one that a majority has outvoted. A call that fails halfway can be repeated, because the chosen replica is
- * never changed.
+ * <p>The other replicas first stop, so that they no longer dispute that state. Each is then repaired like a replica
+ * that a majority has outvoted. A call that fails halfway can be repeated, because the chosen replica is never changed.
  */
 public final class StateAdoption {
     private static final String TOPIC = "muster.adopt";
@@ -40,7 +39,7 @@ public final class StateAdoption {
     private static final int CATCH_UP_POLLS = 40;
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** What a member is asked to do. The names are sent, and earlier versions know none. Each answer is a number. */
+    /** The requests to a member. They are sent by name, and earlier versions know none. Each answer is a number. */
     private enum Step {
         /** Answers with the build of the member's state, or 0 if that cannot be copied. */
         BUILD,
@@ -93,13 +92,14 @@ public final class StateAdoption {
             long index = round.ask(id, Step.REPLACE, NodeKey.of(source));
             applied = replicas.contains(id) ? Math.max(applied, index) : applied;
         }
-        // A source on standby or at a failed write gives its state later, and its status says what that needs.
+        // Waits only if the source can give its state now. On standby or at a failed write it gives it later, and its
+        // status says what is needed.
         if (round.ask(source, Step.CHOOSE, applied) != 0) {
             others.forEach(round::awaitRepair);
         }
     }
 
-    /** The requests of one call. */
+    /** The requests of one call of {@code adopt}. */
     private final class Round {
         private final String group;
         private final long deadline;
@@ -141,8 +141,11 @@ public final class StateAdoption {
         }
 
         /**
-         * Returns the members that take part. An absent one must first be started or removed, unless another cannot
-         * catch up without a snapshot. The group may then have no majority for the removal until a state is chosen.
+         * Returns the members that take part. Throws if a member is absent, because it must first be started or
+         * removed.
+         *
+         * <p>An absent member is tolerated if another one cannot catch up without a snapshot. The group may then have
+         * no majority for the removal until a state is chosen.
          */
         List<String> participants(List<String> holders, String source) {
             long snapshot = ask(source, Step.SNAPSHOT, 0);
@@ -161,7 +164,8 @@ public final class StateAdoption {
             if (absent != null && (!commits.containsKey(source) || lagging.isEmpty())) {
                 throw absent;
             }
-            // A source that is behind would need the snapshot of a state that it is to replace.
+            // Waits for the source to catch up. Otherwise it would need a snapshot of a state that its own is to
+            // replace.
             for (int polls = 0; ask(source, Step.COMMIT, 0) < Collections.max(commits.values()); polls++) {
                 if (polls == CATCH_UP_POLLS) {
                     throw failure(
@@ -182,7 +186,7 @@ public final class StateAdoption {
             }
         }
 
-        /** The download of a snapshot can fill the connection for a moment. */
+        /** A failed request counts as still repairing, because a snapshot download can briefly fill the connection. */
         private boolean isRepairing(String id) {
             try {
                 return ask(id, Step.WAITING, 0) != 0;
@@ -252,7 +256,7 @@ public final class StateAdoption {
         if (detector == null) {
             answer.complete(0L);
         } else if (step == Step.COMMIT) {
-            // The applier may be busy for longer than a probe waits.
+            // Answers on this thread, because the applier may be busy for longer than the PROBE timeout.
             answer.complete(run(group, detector, step, argument));
         } else if (!group.onApplier(() -> answer.complete(run(group, detector, step, argument)))) {
             throw node.health().refusal(null);

@@ -69,8 +69,9 @@ public final class QuorumHold {
     }
 
     /**
-     * Starts to transfer a group that this node leads. A stopping leader refuses all writes, and this node may have won
-     * an election since its transfers on stop. It asks the voters in turn, because one may be stopping or a witness.
+     * Starts a leadership transfer if this node leads the group. A stopping leader refuses all writes, and this node
+     * may have won an election since the transfers that began its stop. The voters are tried in turn, because one may
+     * be stopping or a witness.
      */
     private void transferLeadership(LocalGroup group) {
         PublishedStatus seen = group.driver().snapshot();

@@ -66,7 +66,7 @@ public final class StoppingPeers {
                     found.stopping.add(NodeKey.of(answer.getKey()));
                 }
             } catch (ExecutionException | TimeoutException e) {
-                // An older release refuses the question, and so shows that it runs.
+                // An older release refuses the request. That shows that it is running, so it does not count as silent.
                 if (!(e.getCause() instanceof RequestException refused)
                         || refused.reason() == RequestException.Reason.UNREACHABLE
                         || refused.reason() == RequestException.Reason.NO_RESPONSE) {

@@ -34,7 +34,7 @@ public final class SnapshotProgress {
     /** The monotonic time in nanoseconds at which the group's latest snapshot was completed or abandoned. */
     public volatile long endedAt;
 
-    /** Receives the failure of each snapshot that has ended, or null if it was stored. */
+    /** Called when a snapshot ends, with its failure, or with null if the snapshot was stored. */
     public volatile Consumer<@Nullable Exception> listener = failure -> {};
 
     private final LongSupplier nanoTime;

@@ -6,12 +6,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 
 /**
- * What the other members have said about their standing in one group. A member repeats any standing other than {@link
- * ReplicaStanding#SERVING}, so a report expires. Thread-safe.
+ * The standings that the other members have reported for one group. Reports expire, so a member repeats any standing
+ * other than {@link ReplicaStanding#SERVING}. Thread-safe.
  */
 public final class PeerStandings {
 
-    /** How long a report holds. */
+    /** How long a report stays valid. */
     public static final Duration VALID = Duration.ofSeconds(3);
 
     /** How long a replica may be unavailable before nodes report not ready. Callers simply wait that long. */
@@ -28,7 +28,7 @@ public final class PeerStandings {
     private final LongPredicate onStandby;
     private volatile boolean commitStalled;
 
-    /** Creates an empty table. {@code onStandby} tells what the log says of a member that has not reported. */
+    /** Creates an empty table. {@code onStandby} tells from the log whether a member without a report is on standby. */
     public PeerStandings(LongPredicate onStandby) {
         this.onStandby = onStandby;
     }
@@ -53,7 +53,7 @@ public final class PeerStandings {
                         : next);
     }
 
-    /** Returns a member's standing. An earlier version of Muster reports none. */
+    /** Returns a member's standing. Without a valid report, as from an earlier Muster version, the log decides. */
     public ReplicaStanding of(long peer, long now) {
         Report report = reports.get(peer);
         if (report != null && report.holds(now)) {

@@ -1,8 +1,6 @@
 package io.muster.node.standing;
 
-/**
- * What one member can do for a group now. The names of the constants are sent.
- */
+/** What one member can do for a group now. The names of the enum constants are sent to peers. */
 public record ReplicaStanding(Kind kind, Verdict verdict) {
 
     /** The standing of a healthy replica. */
@@ -14,9 +12,9 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
     /** What the comparison with other replicas says of a member's state, and of its stored snapshot. */
     public enum Verdict {
         SOUND,
-        /** It has differed from another, and neither a majority nor an operator has decided since. */
+        /** The state has differed from another replica's, and neither a majority nor an operator has decided since. */
         DISPUTED,
-        /** A majority or an operator has decided against it, and it has not been replaced yet. */
+        /** A majority or an operator has decided against the state, and it has not been replaced yet. */
         REJECTED
     }
 
@@ -26,7 +24,7 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
         /** It serves, but its disk is much slower than that of another member. */
         SLOW("has a slow disk"),
         SAVING("is writing a snapshot"),
-        /** It waits at a write whose outcome or commit is open, or rebuilds its state afterwards. */
+        /** The member waits at a write whose outcome or commit is undecided, or is rebuilding its state afterwards. */
         STOPPED("has stopped at a write"),
         /** It has stopped at a write that another replica has applied. */
         OVERTAKEN("is taking the state of another replica"),
@@ -40,7 +38,7 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
             this.text = text;
         }
 
-        /** Returns a phrase that follows the name of a member. */
+        /** Returns a phrase for status messages, to be put after the member's name. */
         public String text() {
             return text;
         }
@@ -56,7 +54,7 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
         return kind == Kind.SERVING;
     }
 
-    /** Returns whether the member answers calls, at the latest after its snapshot. */
+    /** Returns whether the member answers calls, either now or once it has finished writing its snapshot. */
     public boolean isAvailable() {
         return serves() || kind == Kind.SAVING;
     }
@@ -85,8 +83,9 @@ public record ReplicaStanding(Kind kind, Verdict verdict) {
     }
 
     /**
-     * Returns whether a leader hands over to a member that serves. A stopped leader stays, because the others are about
-     * to stop too. An open dispute moves no leader, whose state is the one that has answered the callers.
+     * Returns whether a leader with this standing transfers leadership to a member that serves. A leader that has
+     * stopped at a write stays, because the others are about to stop too. A disputed leader also stays, because its
+     * state is the one that has answered the callers.
      */
     public boolean yieldsLeadership() {
         return !serves() && kind != Kind.STOPPED;

@@ -1,5 +1,6 @@
 /**
- * What each replica of a group can do now. Donors, leadership, the routing of reads and readiness ask only this.
+ * What each replica of a group can do now. This alone decides which replicas may be copied, may lead, receive reads and
+ * count as ready.
  *
  * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */

@@ -137,7 +137,7 @@ public final class Applier implements Duty {
         switch (task) {
             case ApplyTask.Entries entries -> applyAndCapture(entries);
             case ApplyTask.FromPeer message -> {
-                // Delivered above.
+                // checks.accept() has already delivered the message.
             }
             case ApplyTask.Snapshot request -> captures.add(request, now);
             case ApplyTask.Restore restore -> restore(restore);
@@ -188,7 +188,8 @@ public final class Applier implements Duty {
     }
 
     /**
-     * Returns how many entries to apply at once. With a gate it is one batch, which takes effect whole or not at all.
+     * Returns how many entries to apply at once. With an {@code ApplyGate}, this is at most one batch, which takes
+     * effect completely or not at all.
      */
     private static int admitted(GroupStateMachine state, List<Entry> entries) {
         ApplyGate gate = state.gate();
@@ -238,7 +239,7 @@ public final class Applier implements Duty {
         if (!task.state.restored().covers(wanted)) {
             load(task.group, task.state, task.mark);
         }
-        // The snapshot includes the entries of a stopped group, whose callers must still be told.
+        // The snapshot covers the entries that were held back, but their callers must still be answered.
         stopped.take(task.group).forEach(this::applyAndCapture);
         task.skipped.forEach(this::applyAndCapture);
         loop.offer(new LoopEvent.Applied(task.group, wanted, List.of()));
@@ -265,7 +266,8 @@ public final class Applier implements Duty {
                 Losses losses = discarded == null ? null : Losses.observe()) {
             state.restore(mark, applyProgress.with(reader));
             if (discarded != null && losses != null && !losses.names().isEmpty()) {
-                // If a newer snapshot from a peer has replaced this one, that one is loaded and kept next.
+                // The snapshot is gone if a newer one from a peer has replaced it. That one is then loaded and kept
+                // next.
                 try (SnapshotReader again = store.read(group, mark.last()).orElse(null)) {
                     if (again != null) {
                         discarded.onSnapshot(again, losses.names());
@@ -366,7 +368,10 @@ public final class Applier implements Duty {
         wakeSignal.park(tasks, captures.isEmpty() && !snapshots.hasUnsent() ? usual : REQUEST_NANOS);
     }
 
-    /** Applies entries, and reports the values of their commands for which this build has no field. */
+    /**
+     * Applies entries, and reports any values in their commands that are dropped because this build has no field for
+     * them.
+     */
     private Applied[] applyAndObserve(GroupStateMachine state, List<Entry> entries) {
         DiscardedValues discarded = discarded(state);
         if (discarded == null) {

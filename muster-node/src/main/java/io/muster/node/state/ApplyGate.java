@@ -23,10 +23,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how far the applier may take one group whose writes can be voided, and knows what it has made visible.
+ * Decides which entries the applier may apply in a group whose writes can be voided, and tracks which results have
+ * become visible.
  *
- * <p>A batch passes the gate twice: before it runs, and before its results become visible. A <em>promise</em> never to
- * make a write visible is therefore either refused or kept, even while that write runs. Thread-safe.
+ * <p>A batch passes the gate twice: before it runs, and before its results become visible. Before a write is voided,
+ * replicas <em>promise</em> never to make it visible. The two checks ensure that a promise is either refused or kept,
+ * even while that write runs. Thread-safe.
  */
 public final class ApplyGate {
 
@@ -37,7 +39,7 @@ public final class ApplyGate {
     private static final long BLOCKING_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long SLOW_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** The time to put a promise on the disk before the liveness probe fails, which may end the process at once. */
+    /** The time reserved for storing a promise before the liveness probe fails, which may end the process at once. */
     private static final long MARGIN_NANOS = Duration.ofMillis(500).toNanos();
 
     /**
@@ -56,19 +58,23 @@ public final class ApplyGate {
             @Nullable WriteFailedException failure,
             long since) {}
 
-    /** The component that ends the stops of a node's groups. Any thread may call its methods. */
+    /** The component that gets a node's stopped groups running again. Any thread may call its methods. */
     public interface Recovery {
 
-        /** Gives a new gate what earlier processes have recorded, and returns what to run when it needs attention. */
+        /**
+         * Restores into a new gate what earlier processes have recorded. Returns the callback that the gate runs when
+         * the group stops or a write runs too long.
+         */
         Runnable open(String group, int id, ApplyGate gate);
     }
 
-    /** Tells the next process in which replayed write this one has ended. Only the applier calls its methods. */
+    /**
+     * Records which replayed write is running, so that the next process knows if this one has died in it. Only the
+     * applier calls its methods.
+     */
     public interface Marker {
 
-        /**
-         * Records that a write begins. Returns false if it must not run, because earlier processes have ended in it.
-         */
+        /** Records that a write begins. Returns false if it must not run, because earlier processes have died in it. */
         boolean begin(EntryId write);
 
         /** Records that no write runs. */
@@ -83,9 +89,9 @@ public final class ApplyGate {
     private Runnable attention = () -> {};
     private @Nullable Marker marker;
 
-    // The term of each promised write by its index.
+    // The term of each write that this replica has promised never to make visible, by the write's index.
     private final TreeMap<Long, Long> promises = new TreeMap<>();
-    // The term of each entry in the log that voids a later write than the applied ones, by the index of that write.
+    // The term of each logged entry that voids a write not applied yet, by the index of that write.
     private final TreeMap<Long, Long> announced = new TreeMap<>();
     private final TreeMap<Long, VoidDecision> decisions = new TreeMap<>();
     private volatile long lastDecided;
@@ -99,14 +105,14 @@ public final class ApplyGate {
     private volatile @Nullable String warning;
     private volatile long warningUntil;
 
-    // Tells two runs of one entry apart. Only the applier writes it.
+    // The number of batches begun, which tells two runs of the same entry apart. Only the applier writes it.
     private volatile int batches;
     private volatile long blocking;
     private volatile long slow;
     private volatile long overdueAt;
     private volatile boolean overtaken;
 
-    // Confined to the event loop.
+    // The running entry that {@code observe} last saw. This and the next two fields are confined to the event loop.
     private long observed;
     private int observedBatch;
     private long observedAt;
@@ -137,7 +143,7 @@ public final class ApplyGate {
         return gate;
     }
 
-    /** Records each replayed write in a marker. Only {@link Recovery#open} calls this method. */
+    /** Sets the marker that records each replayed write. Only {@link Recovery#open} calls this method. */
     public void markWith(Marker replayed) {
         marker = replayed;
     }
@@ -147,7 +153,7 @@ public final class ApplyGate {
     }
 
     /**
-     * Records that a note on the disk says that no process has made a write visible.
+     * Records that a note on disk certifies that no process has made {@code write} visible.
      *
      * @param erase removes the note; the gate runs it before the write becomes visible
      */
@@ -156,7 +162,10 @@ public final class ApplyGate {
         eraseNote = erase;
     }
 
-    /** Stores such a note if it is true, so that later processes stay certain. */
+    /**
+     * Runs {@code store} to note on disk that {@code write} was never visible, if that is certain. Later processes can
+     * then be certain too.
+     */
     public synchronized void note(EntryId write, Runnable store, Runnable erase) {
         if (wasNeverVisible(write)) {
             store.run();
@@ -179,7 +188,9 @@ public final class ApplyGate {
         return index <= visible;
     }
 
-    /** Promises that this process never makes a write visible by running it. Returns false if it has done so. */
+    /**
+     * Promises that this process will never make a write visible by running it. Returns false if it is already visible.
+     */
     public synchronized boolean promise(EntryId write) {
         if (write.index() <= visible) {
             return false;
@@ -189,8 +200,8 @@ public final class ApplyGate {
     }
 
     /**
-     * Makes the writes up to an index visible, which a standby has replayed. Returns false, and changes nothing, if
-     * one of them may still be voided.
+     * Marks the writes up to {@code last}, which a standby has replayed, as visible. Returns false, and changes
+     * nothing, if one of them may still be voided.
      *
      * @param voided accepts the indexes that the replay has skipped, or that its snapshot covers
      */
@@ -210,14 +221,16 @@ public final class ApplyGate {
                 || announced.getOrDefault(write.index(), -1L) >= write.term();
     }
 
-    /** Gives up a write because an entry that voids it has reached the log. That entry need not be committed. */
+    /**
+     * Treats a write as promised, because an entry that voids it has reached the log. That entry need not be committed.
+     */
     public synchronized void announce(VoidDecision proposed) {
         if (proposed.content().first() > visible) {
             announced.merge(proposed.content().first(), proposed.at().term(), Math::max);
         }
     }
 
-    /** Records a committed decision. The applier passes its writes once it is told to resume. */
+    /** Records a committed decision to void writes. The applier skips those writes once it is told to resume. */
     public synchronized void decide(VoidDecision decision) {
         decisions.put(decision.content().first(), decision);
         lastDecided = decisions.lastKey();
@@ -226,7 +239,7 @@ public final class ApplyGate {
         }
     }
 
-    /** Returns the decision that begins with the write at an index, or null if this process knows none. */
+    /** Returns the void decision whose first write is at {@code index}, or null if this process knows none. */
     public @Nullable VoidDecision decision(long index) {
         if (index > lastDecided) {
             return null;
@@ -241,7 +254,7 @@ public final class ApplyGate {
         return stop;
     }
 
-    /** Returns how the group has stopped, or null if it has not. */
+    /** Returns this replica's standing if the group has stopped or a write is blocking it, and otherwise null. */
     ReplicaStanding.@Nullable Kind standing() {
         Entry entry = running.get();
         if (stop == null && (entry == null || entry.index() != blocking)) {
@@ -274,7 +287,7 @@ public final class ApplyGate {
                 : null;
     }
 
-    /** Returns whether the handler holds a part of a write, so that it must not be read or saved. */
+    /** Returns whether the state holds the partial effects of a write, so that it must not be read or saved. */
     public boolean isDirty() {
         return cleaned != null;
     }
@@ -293,7 +306,7 @@ public final class ApplyGate {
         }
     }
 
-    /** Asks for attention while one entry keeps running. The event loop calls this periodically. */
+    /** Notifies the {@code Recovery} while one entry has run for too long. The event loop calls this periodically. */
     public void observe(long now) {
         Entry entry = running.get();
         long index = entry == null || entry.kind() != EntryKind.COMMAND ? 0 : entry.index();
@@ -406,7 +419,7 @@ public final class ApplyGate {
             eraseNote.run();
             noted = EntryId.ZERO;
         } catch (UncheckedIOException e) {
-            // The note stays on the disk, so it must stay true.
+            // The note could not be erased, so a promise must keep it true: the write may never become visible.
             promise(noted);
         }
     }

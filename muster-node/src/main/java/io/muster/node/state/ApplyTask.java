@@ -56,7 +56,10 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A step of a release that uses a group's handler, such as a trial. It reports its progress to the argument. */
+    /**
+     * A task that runs a release step which needs the group's handler, such as a trial. The step reports its progress
+     * to the {@code ApplyProgress} that it is given.
+     */
     public static final class Run extends ApplyTask {
         final Consumer<ApplyProgress> step;
 
@@ -66,7 +69,9 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
         }
     }
 
-    /** A request to go on with a group that a failed write or a repair has stopped, as far as it may. */
+    /**
+     * A request to resume a group that a failed write or a repair has stopped, as far as its entries may be applied.
+     */
     public static final class Resume extends ApplyTask {
         /** A stored snapshot to restore first, or null. */
         final @Nullable SnapshotMark mark;
@@ -103,7 +108,7 @@ public abstract sealed class ApplyTask extends Mailbox.Item {
     public static final class Restore extends ApplyTask {
         final SnapshotMark mark;
 
-        /** Entries that the snapshot includes, whose callers must still be told. */
+        /** The unapplied entries that the snapshot covers. Their callers must still be answered. */
         final List<Entries> skipped;
 
         public Restore(int group, GroupStateMachine state, SnapshotMark mark) {

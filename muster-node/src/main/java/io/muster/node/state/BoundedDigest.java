@@ -10,11 +10,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the digest of one group for a status that anyone may request, so that such requests cannot stall writes.
- * Thread-safe.
+ * Computes the digest of one group's state for the status, and limits the cost so that status requests cannot stall
+ * writes. Thread-safe.
  *
- * <p>Beans have a digest of bounded cost. The cost of any other handler's digest can only be measured. Once it is
- * slow, the digest is 0 for a thousand times that cost.
+ * <p>Beans have a digest of bounded cost. The cost of any other handler's digest can only be measured. If that digest
+ * is slow, 0 is returned instead for a thousand times as long as it took.
  */
 public final class BoundedDigest {
     private static final long SLOW_NANOS = 50_000_000;
@@ -24,7 +24,7 @@ public final class BoundedDigest {
     private final AtomicBoolean computing = new AtomicBoolean();
     private volatile Digest known = new Digest(0, 0);
 
-    // Only the thread that has set the flag uses the following fields.
+    // Only the thread that has set {@code computing} uses the following fields.
     private @Nullable ReplicatedState hashed;
     private long lastCost;
     private long measuredAt;
@@ -79,7 +79,7 @@ public final class BoundedDigest {
         long began = nanoTime.getAsLong();
         long digest = handler.digest();
         measuredAt = nanoTime.getAsLong();
-        // One slow run may be due to class loading or a pause of the process.
+        // Uses the faster of the last two runs, because one slow run may be due to class loading or a process pause.
         long cost = Math.min(lastCost, measuredAt - began);
         lastCost = measuredAt - began;
         pause = cost > SLOW_NANOS ? cost * PAUSE_RATIO : 0;

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A caller's request for a durable snapshot of one group at an index that the caller chooses later. Thread-safe.
  *
- * <p>The group takes no automatic snapshot until the caller releases the capture. So none is under way when the state
- * reaches the index, and none replaces the result before the caller has opened it.
+ * <p>The group takes no automatic snapshot until the caller releases this request. No other snapshot is therefore in
+ * progress when the state reaches the index, and none replaces the result before the caller has opened it.
  */
 public final class Capture {
     /** The index value that requests a snapshot of whichever state is current when the snapshot starts. */
