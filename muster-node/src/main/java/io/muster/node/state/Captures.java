@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The open {@link Capture}s of one applier. It starts the snapshot of each when the state is at its index. */
+/**
+ * The open snapshot requests ({@link Capture}) of one applier. Starts each snapshot when the state has reached the
+ * requested index.
+ */
 @ConfinedTo("apply")
 final class Captures {
     /**
@@ -150,7 +153,8 @@ final class Captures {
      */
     private boolean await(Open open, boolean otherStarted, long now) {
         int group = open.task.group;
-        // Read before the marks: a snapshot that has ended is in the store, or has failed.
+        // Reads the progress before the stored snapshots: a snapshot that has ended is then in the store, or has
+        // failed.
         boolean busy = otherStarted
                 || open.task.state.isDirty()
                 || ReleasedState.isPreparing(open.task.state)
@@ -173,7 +177,8 @@ final class Captures {
             return false;
         }
         if (!busy && applied >= Math.max(index, newest)) {
-            // A snapshot at a given index cannot wait for a turn that it turns out to need.
+            // A snapshot at a given index is urgent: it cannot wait for a SnapshotTurn, even if it turns out to be
+            // large.
             open.started = stored || scheduler.capture(group, now, index != Capture.CURRENT);
             if (open.started) {
                 open.capture.at(applied);

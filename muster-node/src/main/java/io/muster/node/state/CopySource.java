@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Copies the state of a replica for standbys and clients. Thread-safe.
  *
  * <p>A handler saves only on the thread that applies its commands, so a copy never overlaps a snapshot or another copy.
- * Callers that wait together share one copy, so any number of them puts one task before the next commands.
+ * Callers that wait together share one copy, so however many they are, only one task delays the next commands.
  *
  * @param <T> the type of a copy
  */
@@ -68,12 +68,12 @@ public final class CopySource<T> {
         }
         try {
             if (state.isDirty()) {
-                // A read would wait for the rebuild, which needs this thread.
+                // Fails at once, because a read would wait for the rebuild, which needs this thread.
                 throw new NoLocalStateException();
             }
             copy.complete(state.read(save, 0));
         } catch (RuntimeException | Error e) {
-            // Saving changes no state, so the node goes on.
+            // Fails only this copy. Saving changes no state, so the node can keep running.
             state.notices().environment().rethrowIfFatal(e);
             copy.completeExceptionally(e);
         } finally {

@@ -160,7 +160,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
                         gate.beginEntry(entry);
                     }
                     results[i] = tracer.apply(state, entry);
-                    // Batches differ between replicas, so no command may see an interrupt left by another.
+                    // Clears the interrupt flag. Batches differ between replicas, so no command may see one left by
+                    // another.
                     Thread.interrupted();
                     last = entry.id();
                     collectNotices();
@@ -197,7 +198,10 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return results;
     }
 
-    /** Drops what a failed batch has prepared. The handler stays dirty until it is loaded again. */
+    /**
+     * Discards the pending output of a failed batch, and stops the group. The handler's state stays dirty (partly
+     * changed) until it is loaded again.
+     */
     private void discardBatch(ApplyGate guard, List<Entry> entries, WriteFailedException failure) {
         state.halt(failure.detail());
         published.clear();
@@ -211,12 +215,12 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         loader.decidedBy(guard::decision);
     }
 
-    /** Returns the gate, or null if a write that fails halts the node. */
+    /** Returns the gate that stops this group at a failed write, or null if such a write halts the node. */
     public @Nullable ApplyGate gate() {
         return gate;
     }
 
-    /** Returns whether the handler holds a part of a failed write, so that it must not be read or saved. */
+    /** Returns whether the state holds the partial effects of a failed write, so that it must not be read or saved. */
     boolean isDirty() {
         return gate != null && gate.isDirty();
     }

@@ -7,7 +7,10 @@ import java.io.OutputStream;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Turns an error of the application's saving code into an exception. Saving changes no state, so the node goes on. */
+/**
+ * A writer that turns an {@code Error} of the application's saving code into an exception. Saving changes no state, so
+ * the node can keep running.
+ */
 record GuardedWriter(StateWriter writer, NodeEnvironment environment) implements StateWriter {
     /**
      * Calls {@code freeze} to capture the application's state for a snapshot, and returns the writer of that state, or

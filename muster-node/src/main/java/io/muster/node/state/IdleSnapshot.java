@@ -9,17 +9,17 @@ import io.muster.spi.StateWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves the small state of a group with releases as soon as the group is idle. After a crash, changed code can take
- * over only the writes that a snapshot covers.
+ * Takes a snapshot of a group with releases as soon as the group is idle, if its state is small. After a crash, changed
+ * code can take over only the writes that a snapshot covers.
  *
- * <p>Such a snapshot frees no part of the log, so a member that is away still gets every entry.
+ * <p>Such a snapshot does not compact the log, so a member that is away can still get every entry.
  */
 @ConfinedTo("apply")
 final class IdleSnapshot {
     private static final long IDLE_NANOS = 1_000_000_000L;
     private static final long STATE_BYTES_MAX = 4L << 20;
 
-    /** Most of an entry is its envelope and its names, which add nothing to the state. */
+    /** The assumed ratio of log bytes to state growth. An entry's envelope and names add nothing to the state. */
     private static final int LOG_BYTES_PER_STATE_BYTE = 4;
 
     private boolean unsaved;
@@ -66,7 +66,7 @@ final class IdleSnapshot {
             findings.giveUpIfLarge();
             return state.freeze();
         } catch (RuntimeException e) {
-            // The next regular snapshot reports the same failure.
+            // Skips this snapshot silently. The next regular snapshot reports the same failure.
             return null;
         }
     }

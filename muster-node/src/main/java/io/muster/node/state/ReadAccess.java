@@ -19,7 +19,7 @@ public final class ReadAccess {
 
     private ReadAccess() {}
 
-    /** Returns with the shared lock held and the state clean, or throws after {@code nanos} nanoseconds. */
+    /** Acquires the shared lock once no failed write needs to be undone, or throws after {@code nanos} nanoseconds. */
     static void acquire(GroupStateMachine state, NodeEnvironment environment, long nanos) {
         try {
             lock(state, nanos);
@@ -47,7 +47,7 @@ public final class ReadAccess {
         for (CompletableFuture<Boolean> cleaned = gate.cleaned(); cleaned != null; cleaned = gate.cleaned()) {
             state.lock().unlockRead();
             try {
-                // A simulation runs some queries on its only thread.
+                // Does not wait in a simulation, which runs some queries on its only thread.
                 cleaned.get(environment.isSimulated() ? 0 : deadline - environment.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 throw new NotReadyException(Phase.RECOVERING, "the state is being rebuilt after a failed write", null);

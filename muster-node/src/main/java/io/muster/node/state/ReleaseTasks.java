@@ -72,7 +72,10 @@ public record ReleaseTasks(
         };
     }
 
-    /** Loads a stored snapshot of the active release on a standby, and publishes the outcome in the view. */
+    /**
+     * Runs a standby's trial: loads a stored snapshot of the active release, and publishes the outcome in the {@code
+     * ReleaseView}.
+     */
     public CompletableFuture<Boolean> tryOut(SnapshotMark mark) {
         return submit(exclusively(progress -> {
             try (SnapshotReader reader = open(mark)) {
@@ -84,7 +87,10 @@ public record ReleaseTasks(
         }));
     }
 
-    /** Freezes the baseline of this replica. The caller must {@link #close} it. */
+    /**
+     * Freezes this replica's large maps as a baseline, to be copied while writes continue. The caller must {@link
+     * #close} the baseline.
+     */
     public CompletableFuture<Optional<Baseline>> baseline() {
         return submit(progress -> Optional.ofNullable(
                 state.isComparable() ? state.release().code().baseline() : null));
@@ -125,12 +131,12 @@ public record ReleaseTasks(
     }
 
     /**
-     * Makes a base by applying entries of another release with this standby's code.
+     * Builds a base by applying the entries of another release with this standby's code.
      *
      * @param from the snapshot to begin with, or null if the entries begin at index 1
      * @param entries the entries to apply; those after the seal only tell which writes are voided
-     * @param changed whether the code of the writes may have changed. It then expects the migrated state. Otherwise
-     *     the replay must give what a replica would have answered
+     * @param changed whether the code of the writes may have changed. If so, that code expects the migrated state. If
+     *     not, the replay must give the results that a replica would have given
      * @param running receives the index of each entry before it runs, and 0 after the last
      */
     public CompletableFuture<List<Payload>> baseOfReplay(
@@ -142,7 +148,8 @@ public record ReleaseTasks(
             }
             boolean crossesSwitch = from == null || from.last().index() < ledger.opened();
             if (!changed && crossesSwitch && state.release().code().migration() != null) {
-                // The log has the state before the migrations of the active release, and this build may have more.
+                // The log holds the state from before the active release's migrations, and this build may have further
+                // ones.
                 throw new IllegalStateException("no snapshot holds the outcome of the last migration");
             }
             Map<Long, VoidDecision> decisions = new TreeMap<>();

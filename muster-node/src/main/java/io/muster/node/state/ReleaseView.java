@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param members the members as of the last applied entry
  * @param replica whether this node applies commands; otherwise it is on standby
- * @param announced whether this process has applied its own announcement, and so all that earlier processes applied
+ * @param announced whether this process has applied the entry that announces its release, and therefore everything that
+ *     earlier processes applied
  * @param confirmed whether it has also seen the end of every switch that began before that announcement
  * @param base the outcome of loading the base of the pending switch, or null
  * @param trial the outcome of this standby's last trial, or null
  * @param prepared the index of the last preparation whose baseline this standby has read
- * @param copyFails whether a baseline has not worked with this node's code
+ * @param copyFails whether this node's code has failed to use a copied baseline
  */
 public record ReleaseView(
         ReleaseLedger ledger,

@@ -32,7 +32,10 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     private static final long MISSED_NANOS = 1_000_000_000L;
 
-    /** The component that acts on the view and explains it. Any thread may call its methods. */
+    /**
+     * The component that reacts to changes of the {@code ReleaseView} and explains them. Any thread may call its
+     * methods.
+     */
     public interface Observer {
         void onChange();
 
@@ -44,7 +47,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         @Nullable
         String warning();
 
-        /** Returns why a leader with this view makes writes wait, or null. */
+        /** Returns why this node, as leader, must make writes wait, or null. */
         @Nullable
         String whyWritesWait();
     }
@@ -56,13 +59,13 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     private long self;
     private long incarnation;
 
-    // Written under the exclusive lock.
+    // Whether this process has applied its own release announcement. Written under the exclusive lock.
     private boolean announced;
     private boolean confirmed;
     // Whether the state holds more than the snapshot with which this process started.
     private boolean advanced;
     private @Nullable SnapshotMark atSeal;
-    // Whether the last switch has begun with the initial state and leaves it as it is, so subscribers miss nothing.
+    // Whether the last switch began before any command and runs no migration, so that subscribers miss nothing.
     private boolean sealedUnused;
     private long opened;
     private long missedAt;
@@ -115,7 +118,10 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return stored.index() <= 1;
     }
 
-    /** A standby compares nothing, and its snapshot may have come from a replica whose state is now in dispute. */
+    /**
+     * Returns this node's standing. A standby counts as disputed while any replica is, because it compares no state
+     * itself and its snapshot may have come from that replica.
+     */
     @Override
     public ReplicaStanding standing() {
         ReplicaStanding own = super.standing();
@@ -202,7 +208,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     @Override
     void replace(ReplicatedState loaded) {
-        // A batch that was discarded may have passed a seal.
+        // Forgets the seal unless a switch is still pending: the seal may have been in a batch that was discarded.
         atSeal = loaded.releases().ledger().pending() == null ? null : atSeal;
         super.replace(loaded);
     }
@@ -260,8 +266,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     }
 
     /**
-     * Refuses a query unless this node is a replica whose commands are certain to last. An earlier process may have
-     * reported that it did not apply them, and a switch that this process has not reached yet may then drop them.
+     * Refuses a query unless this node is a replica and its applied commands cannot be dropped any more. An earlier
+     * process may have reported that it did not apply them, and a switch that this process has not reached yet may then
+     * drop them.
      */
     @Override
     void checkReadable() {
@@ -280,13 +287,16 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
                 && tracker().ledger().pending() == null;
     }
 
-    /** During a switch the state is that of the seal. The chunks after it must stay in the log. */
+    /**
+     * Returns the snapshot header. During a switch it names the seal, the entry that began the switch, because the
+     * state is that of the seal and the chunks after it must stay in the log.
+     */
     @Override
     SnapshotMark mark() {
         return Objects.requireNonNullElseGet(atSeal, super::mark);
     }
 
-    /** Returns whether a state prepares a switch, so that its snapshots must wait. Applier only. */
+    /** Returns whether the group is preparing a switch, so that its snapshots must wait. Applier only. */
     static boolean isPreparing(GroupStateMachine state) {
         return state.state().releases().ledger().preparation() != null;
     }
@@ -305,7 +315,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return snapshotDeferred.getAndSet(false);
     }
 
-    /** Returns the header for a snapshot of a stopped replica, or null if it must not take one. */
+    /** Returns the header for the snapshot that a replica takes at shutdown, or null if it must not take one. */
     public @Nullable SnapshotMark markAtStop() {
         return view.replica()
                         && view.base() == null

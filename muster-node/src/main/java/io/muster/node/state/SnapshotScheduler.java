@@ -63,7 +63,7 @@ public final class SnapshotScheduler {
      */
     private static final int OTHERS = 4;
 
-    /** The growth of the log after which a group with a cheap snapshot takes one, whatever the other groups hold. */
+    /** The log growth after which a group with a small state takes a snapshot, however large the other groups are. */
     private static final long CHEAP_LOG_BYTES = 128L << 20;
 
     private static final long CHEAP_STATE_BYTES = 1L << 20;
@@ -213,7 +213,8 @@ public final class SnapshotScheduler {
         if (due.forced && due.entries > 0) {
             return true;
         }
-        // A shard grows with its closed workflows, so a fixed spacing would make the bytes written quadratic.
+        // A large shard waits until its new entries reach half of its size. A shard grows with its closed workflows, so
+        // a fixed spacing would make the total bytes written quadratic.
         if (due.progress.size > RATIO_BYTES_MIN
                 && due.bytes < due.progress.size / 2
                 && due.state.group().startsWith("muster-shard-")) {
@@ -274,7 +275,7 @@ public final class SnapshotScheduler {
             boolean overdue = written - due.logged >= others
                     || now - due.since >= config.interval().toNanos();
             if (!due.reserved && due.state.turn().isGranted() && (due.isBusy(now) || !isWanted(due, overdue))) {
-                // The request for the snapshot has ended, or a restore has made it unnecessary.
+                // Gives the turn back, because the snapshot request has ended or a restore has made it unnecessary.
                 due.state.turn().finish();
             }
             if (due.reserved || due.isBusy(now)) {
@@ -313,7 +314,10 @@ public final class SnapshotScheduler {
         return due.entries > 0 && (overdue || large(due));
     }
 
-    /** Thousands of small snapshots are not cheap, and a witness can help its peers only with its log. */
+    /**
+     * Returns whether a group's snapshot is cheap enough to take early. It is not if there are many groups, or on a
+     * witness, which can help its peers only with its log.
+     */
     private boolean isCheap(Due due) {
         return due.progress.size + due.bytes < CHEAP_STATE_BYTES
                 && groups.size() <= CHEAP_GROUPS_MAX
@@ -365,7 +369,7 @@ public final class SnapshotScheduler {
      */
     private boolean takeTimed(int group, Due due, long now, boolean urgent) {
         SnapshotTurn turn = due.state.turn();
-        // The wait for a turn must not let the log grow without bound. A standby takes no snapshot at all.
+        // Skips the wait for a turn once the log has grown too much, and on a standby, which takes no snapshot anyway.
         boolean atOnce = urgent || due.bytes >= OTHERS * config.bytes() || !due.state.isComparable();
         if (!atOnce && turn.mustWait()) {
             return false;

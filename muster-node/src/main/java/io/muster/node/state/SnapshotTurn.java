@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The permission of one replica to stop applying entries while it writes a large snapshot. The applier requests and
- * finishes a turn. A coordinator grants it once other replicas serve this node's callers. Thread-safe.
+ * One replica's permission to stop applying entries while it writes a large snapshot. The applier requests and finishes
+ * a turn. A coordinator grants the turn once other replicas serve this node's callers. Thread-safe.
  */
 public final class SnapshotTurn {
     /** The longest wait for the turns of other replicas, and for catching up afterwards. */
@@ -25,7 +25,7 @@ public final class SnapshotTurn {
     private final AtomicReference<Step> step = new AtomicReference<>(Step.IDLE);
     private @Nullable Runnable coordinator;
     private volatile boolean away;
-    // Only the applier uses the following fields.
+    // Whether the last capture found the state too large to copy. Only the applier uses this field and the next.
     private boolean large;
     private boolean warned;
 

@@ -11,13 +11,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs queries on copies of a replica's state, in the handler of a node that applies no commands. Thread-safe.
+ * Lets a standby or client run queries on copies of a replica's state, which it loads into its own handler.
+ * Thread-safe.
  *
  * @param handlerFree tells, under the exclusive lock, whether the handler holds nothing that must be kept
  */
 public record StateCopies(GroupStateMachine state, BooleanSupplier handlerFree) {
 
-    /** Returns the log time of a replica's state, which belongs to a copy of it. The caller holds a lock. */
+    /**
+     * Returns the log time of a replica's state, to be sent with a copy of it. The caller must hold the state's lock.
+     */
     public static long logMillis(GroupStateMachine replica) {
         return replica.state().logMillis();
     }

@@ -75,7 +75,7 @@ final class StateLoader {
                 rememberInitial();
             }
         } catch (RuntimeException e) {
-            // The first snapshot reports the same failure.
+            // Continues without the initial state. The first snapshot reports the same failure.
             initial = null;
         }
     }

@@ -7,10 +7,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /**
- * The reentrant lock between the one applier of a group and its readers.
+ * The reentrant read-write lock between a group's applier and its readers.
  *
- * <p>Readers do not join the queue of the underlying lock. There each thread wakes the next, so one starved virtual
- * thread would stop the applier and all readers behind it. The applier wakes every waiting reader itself.
+ * <p>Readers do not join the queue of the underlying lock. In that queue each thread wakes the next, so one starved
+ * virtual thread would stop the applier and all readers behind it. Instead, the applier wakes every waiting reader
+ * itself.
  */
 final class StateLock {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds a dirty state up to its applied index, from a stored snapshot and the log. Each step runs on the applier,
- * and does nothing if a restored snapshot has replaced the state meanwhile. A step that fails completes its future
- * exceptionally and leaves the state dirty.
+ * Rebuilds a dirty state, which a failed write has partly changed, up to its applied index from a stored snapshot and
+ * the log. Each step runs on the applier, and does nothing if a restored snapshot has replaced the state meanwhile. A
+ * step that fails completes its future exceptionally and leaves the state dirty.
  */
 public final class StateRebuild {
 
@@ -26,7 +26,7 @@ public final class StateRebuild {
     private final Mailbox<ApplyTask> applier;
     private final ApplyGate gate;
     private final @Nullable CompletableFuture<Boolean> cleaned;
-    // Confined to the applier.
+    // The state as far as it has been rebuilt, or null before the first step. Confined to the applier.
     private @Nullable ReplicatedState rebuilt;
 
     private interface Step {
@@ -41,7 +41,9 @@ public final class StateRebuild {
         this.cleaned = gate.cleaned();
     }
 
-    /** Loads a snapshot, or with null the initial state. The future completes with whether the rebuild has ended. */
+    /**
+     * Loads a snapshot, or the initial state if {@code mark} is null. The future tells whether the rebuild is complete.
+     */
     public CompletableFuture<Boolean> load(SnapshotStore store, @Nullable SnapshotMark mark) {
         return submit(progress -> {
             if (mark == null) {
@@ -54,7 +56,7 @@ public final class StateRebuild {
         });
     }
 
-    /** Applies the next entries. The future completes with whether the rebuild has ended. */
+    /** Applies the next entries. The future tells whether the rebuild is complete. */
     public CompletableFuture<Boolean> replay(List<Entry> entries) {
         return submit(progress -> {
             ReplicatedState target = Objects.requireNonNull(rebuilt);
@@ -86,7 +88,7 @@ public final class StateRebuild {
                 ApplyGate.Stop stop = gate.stop();
                 state.replace(reached);
                 if (stop != null && VoidDecision.of(stop.entry()) != null) {
-                    // Subscribers have seen the voided write.
+                    // Resets the subscribers, because they have seen the voided write.
                     state.notices().reset(state.applied());
                 }
             }

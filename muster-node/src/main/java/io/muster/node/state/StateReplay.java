@@ -28,7 +28,10 @@ final class StateReplay {
         return to;
     }
 
-    /** Applies entries, and calls the handler's batch hook while the handler holds the state. */
+    /**
+     * Applies entries, and calls the handler's batch hook after each batch, unless this node is on standby or has
+     * loaded the base of a switch.
+     */
     static void apply(ReplicatedState state, CommandHandler handler, List<Entry> entries) {
         for (int from = 0, to; from < entries.size(); from = to) {
             to = endOfBatch(entries, from);

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * The committed entries that wait on one applier while their groups are stopped. They are bounded, because a Raft
- * replica hands over no more once too many are not reported as applied.
+ * The committed entries that wait on one applier while their groups are stopped. Their number is bounded, because the
+ * Raft replica hands over no more entries while too many are unapplied.
  */
 @ConfinedTo("apply")
 final class StoppedTasks {

@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Moves aside the data of a development node that its new build cannot take. */
+/** Moves aside the data of a development node if its new build cannot load that data. */
 public final class DevelopmentData {
     private static final String ASIDE = "outdated-";
 
-    /** The directory may hold the files of other programs, and the lock must stay where it is. */
+    /** The names of the files to move. Files of other programs and the lock file must stay where they are. */
     private static final Pattern OWN = Pattern.compile("log|snap|kept|blobs-.*\\.mv|replay--?\\d+"
             + "|(node\\.(id|diary)|(placement|definitions)\\.state|builds|code-outlines|promises)(\\.tmp)?");
 
     private DevelopmentData() {}
 
-    /** Returns whether a node may give up its data: it is for development, and no other node shares the data. */
+    /**
+     * Returns whether a node may discard its data: it uses the development preset, and no other node shares the data.
+     */
     public static boolean isExpendable(MusterConfig config, Storage storage) {
         Path directory = config.storage().dataDirectory();
         return config.preset() == Preset.DEVELOPMENT
@@ -33,7 +35,7 @@ public final class DevelopmentData {
                         .allMatch(peer -> config.node().id().equals(peer.id()));
     }
 
-    /** Moves the files of Muster in an unlocked data directory into a new directory inside it, and returns that. */
+    /** Moves Muster's files from an unlocked data directory into a new subdirectory, and returns that subdirectory. */
     public static Path moveAside(Path directory) {
         try (Stream<Path> listed = Files.list(directory)) {
             List<Path> content = listed.filter(

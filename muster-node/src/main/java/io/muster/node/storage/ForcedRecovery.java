@@ -178,7 +178,7 @@ public final class ForcedRecovery {
         if (snapshot != null
                 && snapshot.last().index() > held.terms().base().index()
                 && !held.terms().holds(snapshot.last())) {
-            // The snapshot was fetched, but the log was not compacted to it yet.
+            // The snapshot was fetched, but the log has not been compacted up to its index yet.
             last = snapshot.last();
             writes.add(new Write.CompactPrefix(group, 1, last));
         }

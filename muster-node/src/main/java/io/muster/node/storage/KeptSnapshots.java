@@ -23,8 +23,8 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * The copies of snapshots that hold values for which the running build has no field. Each is a backup of one group, and
- * stays until an operator deletes it. Thread-safe.
+ * The copies of snapshots that hold values for which the running build has no field. Each copy is a backup file of one
+ * group, and stays until an operator deletes it. Thread-safe.
  */
 public final class KeptSnapshots {
     private static final String DIRECTORY = "kept";
@@ -72,7 +72,7 @@ public final class KeptSnapshots {
         return kept.subMap(prefix(group), prefix(group) + Character.MAX_VALUE);
     }
 
-    /** Forgets the copies of a group that an operator has deleted. */
+    /** Forgets those copies of a group whose files an operator has deleted. */
     public void refresh(int group) {
         of(group).keySet().removeIf(path -> !files.exists(path));
     }

@@ -17,8 +17,8 @@ import java.lang.System.Logger.Level;
 /**
  * Does the slow background work of the log.
  *
- * <p>It prepares the next segment, verifies the segments that the start skipped, and checks the free space and
- * the presence of the files. It also retries the tasks that got no thread.
+ * <p>It prepares the next segment, verifies the segments that were skipped at startup, and checks the free space and
+ * the presence of the files. It also retries the {@code ShortTasks} for which no thread was available.
  */
 public final class LogMaintenance implements Duty {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);

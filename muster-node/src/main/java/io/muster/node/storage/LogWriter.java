@@ -120,7 +120,7 @@ public final class LogWriter implements Duty {
         unconfirmed = false;
         try {
             log.mark();
-            // That write may have started a new segment.
+            // Updates the free space, because writing the mark may have started a new segment.
             updateSpace(log.low() ? LogSpace.LOW : LogSpace.AMPLE);
         } catch (LogFullException e) {
             // The next batch will confirm the last one instead, once there is space.
@@ -134,7 +134,7 @@ public final class LogWriter implements Duty {
      */
     private void next(long nowNanos) {
         if (batch.isEmpty()) {
-            // A batch that waits for disk space would have to go first.
+            // Other tasks run only while no batch is waiting for disk space, because that batch must go first.
             LogTask first = open.peekFirst();
             if (first instanceof LogTask.Fetch fetch) {
                 open.removeFirst();

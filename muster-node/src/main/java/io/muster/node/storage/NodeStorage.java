@@ -266,7 +266,7 @@ public record NodeStorage(
             NodeMetadata metadata = reconcile(directory.metadata.metadata(), empty, first, id);
             ReplicaFloors.recover(device, log, empty).check(log, placed, directory.metadata.metadata(), metadata);
             if (metadata.fullyJoined() && !directory.metadata.metadata().fullyJoined()) {
-                // The flag must be durable before a group's first entry depends on it.
+                // The fullyJoined flag must be durable before a group's first entry depends on it.
                 directory.metadata.write(metadata);
             }
             if (empty && !metadata.joins() && !inForce.equals(computed)) {
@@ -410,7 +410,8 @@ public record NodeStorage(
             for (SnapshotMark mark : snapshots.marks(group)) {
                 Membership then = Membership.decode(mark.members());
                 Membership.Member member = then.member(self);
-                // No recorded start means that the metadata was lost too.
+                // Whether the snapshot's member is this data directory. Assumes so if the metadata was lost too (no
+                // start recorded).
                 boolean meant = metadata.starts() == 0
                         || (member != null
                                 && metadata.refersToThisDirectory(

@@ -153,7 +153,7 @@ public final class OfflineDataDirectory implements DataDirectory {
 
     private <T> T locked(Supplier<Optional<DirectoryLock>> taking, Supplier<T> action) {
         if (!Files.isDirectory(directory)) {
-            // Creating the directory would report a mistyped path as healthy.
+            // Fails instead of creating the directory, which would report a mistyped path as healthy.
             throw new DeploymentRejectedException(
                     List.of(ConfigCodes.DATA_DIRECTORY + " there is no directory " + directory));
         }

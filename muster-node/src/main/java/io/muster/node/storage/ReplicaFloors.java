@@ -198,7 +198,7 @@ public final class ReplicaFloors {
     public boolean drop(LogStore log, int group, EntryId without) {
         HardState hard = log.restored(group).hardState();
         Row old = rows.getOrDefault(group, new Row(0, 0, 0));
-        // A leader of an earlier term than that entry must not refill the log.
+        // Raises the term to at least that of "without", so that a leader of an earlier term cannot refill the log.
         long term = Math.max(without.term(), Math.max(hard.term(), old.term));
         long vote = hard.term() == term ? hard.votedFor() : old.term == term ? old.vote : 0;
         Row row = new Row(term, vote, Math.max(old.floor, without.index()));

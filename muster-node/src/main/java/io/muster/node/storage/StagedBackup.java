@@ -55,11 +55,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A verified backup for the first start of a node: a file in its empty data directory, or {@code muster.restore.from}.
+ * A verified backup to restore at the first start of a node. It is either a file in the empty data directory or the
+ * file that {@code muster.restore.from} names.
  *
- * <p>Only that start knows the node id, the peers and the storage. It unpacks the backup into a new cluster with this
- * node as the only voter. A file marks the directory from before the first write until after the last, and every step
- * between can be repeated, so the next start completes an interrupted one.
+ * <p>The backup is unpacked only at that start, when the node id, the peers and the storage are known. It becomes a new
+ * cluster with this node as the only voter. A marker file exists from before the first write until after the last, and
+ * every step in between can be repeated, so the next start completes an interrupted restore.
  */
 public final class StagedBackup {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -162,7 +163,7 @@ public final class StagedBackup {
      */
     public static @Nullable StagedBackup find(
             MusterConfig config, NodeEnvironment environment, Storage storage, Collection<Integer> groups) {
-        // Read at every start, so that a wrong file is noticed before the first backup.
+        // Reads the backup keys at every start, so that a wrong key file is noticed before the first backup.
         BackupKeys keys = BackupKeys.of(config);
         Path directory = config.storage().dataDirectory();
         Path configured = config.get(StorageKeys.RESTORE_FROM).orElse(null);

@@ -23,8 +23,8 @@ import java.util.Optional;
  * Takes one replica through a {@link SnapshotTurn}: it waits for the other replicas, transfers leadership, sends reads
  * elsewhere, lets the applier write, and ends when the replica has caught up.
  *
- * <p>Only latency depends on this class. Two replicas that overlap, or one that leads during its turn, make calls wait.
- * Each turn runs on a thread of its own, and each of its waits has a deadline.
+ * <p>Only latency depends on this class: calls wait if the turns of two replicas overlap, or if a replica leads during
+ * its turn. Each turn runs on a thread of its own, and each of its waits has a deadline.
  */
 public final class TurnAgent {
     /** The topic of the requests, which begin with the id of the group. */
@@ -60,7 +60,7 @@ public final class TurnAgent {
         return readers;
     }
 
-    /** Answers the request of a peer, of which the group's id has been read. */
+    /** Answers a peer's request, which carries its place in the queue for turns. The caller has read the group id. */
     public byte[] answer(Unpacker in) {
         long peer = in.integer();
         long ticket = in.integer();
@@ -93,8 +93,8 @@ public final class TurnAgent {
     }
 
     /**
-     * Waits until no replica is taking its turn or has waited longer, and one that could take over has applied the
-     * index {@code due}. Returns the last answers.
+     * Waits until no other replica is taking its turn or is ahead in the queue, and until a replica that could take
+     * over has applied the index {@code due}. Returns the peers' latest answers.
      */
     private List<Peer> awaitTurn(long due) throws InterruptedException {
         long deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
@@ -106,8 +106,8 @@ public final class TurnAgent {
         while (turn.isRequested() && isRunning(deadline)) {
             List<Peer> waiting = peers.announce(ticket);
             if (waiting.stream().noneMatch(peer -> precedes(peer, ticket)) && !areBehind(waiting, due)) {
-                // A peer may have drawn a lower ticket since it answered. Of two that claim, at least one sees the
-                // other.
+                // Claims the turn and checks again, because a peer may have drawn a lower ticket since it answered. If
+                // two replicas claim the turn, at least one sees the other.
                 List<Peer> others = peers.announce(TurnPeers.TAKING);
                 if (others.stream().noneMatch(peer -> peer.ticket() == TurnPeers.TAKING)) {
                     return others;
@@ -171,7 +171,7 @@ public final class TurnAgent {
         try {
             group.handle().catchUp(election.multipliedBy(5));
         } catch (MusterException e) {
-            // Without a quorum the calls wait in any case, and the log still needs the snapshot.
+            // Goes ahead anyway: without a quorum the calls wait in any case, and the log still needs the snapshot.
             return;
         }
     }
@@ -183,7 +183,7 @@ public final class TurnAgent {
                 .sorted(Comparator.comparing(peer -> peer.key() != leader))
                 .map(Peer::id)
                 .toList();
-        // A late answer must not send reads back here, where they would wait for the whole snapshot.
+        // Keeps the old list if no peer has answered in time. Local reads would wait for the whole snapshot.
         readers = able.isEmpty() ? readers : able;
     }
 
@@ -196,7 +196,8 @@ public final class TurnAgent {
             long committed = Math.max(seen.commit(), seen.leaderCommit());
             host.sleep(POLL);
             if (!written) {
-                // The health check watches an applier that hangs.
+                // Extends the deadline while the snapshot is being written. The health check detects an applier that
+                // hangs.
                 deadline = host.nanoTime() + SnapshotTurn.WAIT_MAX.toNanos();
             } else if (group.state().standing().kind() != ReplicaStanding.Kind.SAVING
                     || group.state().applied() >= committed) {

@@ -37,7 +37,7 @@ final class TurnPeers {
     static final long TAKING = 0;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
-    /** How long a suspected member is still asked. */
+    /** How long after {@code begin} the members that seem unreachable are still asked. */
     private static final long TURN_NANOS = 3 * TIMEOUT.toNanos();
 
     /** The answer of a replica. */
@@ -94,12 +94,15 @@ final class TurnPeers {
         return peers;
     }
 
-    /** Starts the time in which members are asked although they are suspected. Called before each turn. */
+    /** Starts the period in which members are asked even if they seem unreachable. Called before each turn. */
     void begin() {
         began = host.nanoTime();
     }
 
-    /** A member that has been suspected only briefly may be collecting garbage, above all during its own turn. */
+    /**
+     * Returns whether a member should be asked. One that has only briefly seemed unreachable may be in a garbage
+     * collection, especially during its own turn.
+     */
     private boolean mayBeUp(long member) {
         return node.alive(member)
                 || group.state().peers().of(member, host.nanoTime()).kind() == ReplicaStanding.Kind.SAVING
@@ -129,7 +132,8 @@ final class TurnPeers {
         GroupStateMachine state = group.state();
         ReplicaStanding known = state.peers().of(peer, now);
         if (known.isAvailable()) {
-            // The request precedes the peer's own report, and earlier versions send none.
+            // Derives the peer's standing from its ticket. Its own report arrives later, and earlier versions send
+            // none.
             ReplicaStanding.Kind kind = theirs == TAKING ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
             state.peers().record(peer, new ReplicaStanding(kind, known.verdict()), now);
         }

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads of a replica to another one during its turn for a snapshot. A read stays here if the local
+ * Sends a replica's reads to another replica during its turn to write a snapshot. A read runs locally if the local
  * state is recent enough for it, if it depends on the caller's thread, or if it cannot be sent. Thread-safe.
  *
  * @param remote sends the reads during a turn

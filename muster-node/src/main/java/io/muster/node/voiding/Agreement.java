@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the members about one write, and collects their promises once none can have answered it. Confined to its {@link
- * StopRecovery}.
+ * Obtains the members' agreement to void one write. It asks them about the write and, once it is certain that none has
+ * answered it, collects their promises never to make it visible. Confined to its {@link StopRecovery}.
  */
 final class Agreement {
 
@@ -36,7 +36,7 @@ final class Agreement {
     private @Nullable Terms reached;
     private volatile List<Long> uninformed = List.of();
 
-    /** {@code millis} is the time of the write in the log. */
+    /** Creates an agreement that has not asked anyone yet. {@code millis} is the write's timestamp in the log. */
     Agreement(GuardedGroup group, EntryId write, long millis, LogScan scan, Runnable wake) {
         this.group = group;
         this.write = write;
@@ -88,14 +88,19 @@ final class Agreement {
         survey = new Survey(group, scan.holders(), step, write, millis, this::isDown).then(wake);
     }
 
-    /** Waiting for a dead member would add the timeout of a request to each survey. */
+    /**
+     * Returns whether a member is unreachable and is not asked. Asking it would add a request timeout to each survey.
+     */
     private boolean isDown(MemberInfo member) {
         long key = NodeKey.of(member.id());
         return group.local().status().membership().member(key) != null
                 && !group.node().alive(key);
     }
 
-    /** Returns whether this replica proposes the void. It leaves that to a leader that is at the same write. */
+    /**
+     * Returns whether this replica should propose to void the write. If the leader is at the same write, it does so
+     * instead.
+     */
     boolean isInCharge() {
         Survey last = answered;
         long leader = group.local().status().leader();
@@ -112,7 +117,7 @@ final class Agreement {
         return reached;
     }
 
-    /** Returns the keys of the other members that have lately given one of the answers. */
+    /** Returns the keys of the other members whose answer in the current or last survey is one of {@code kinds}. */
     List<Long> with(WriteState.Kind... kinds) {
         return Stream.of(survey, answered)
                 .filter(Objects::nonNull)

@@ -23,8 +23,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the gates of a node's groups to the file of promises and to the other members. It runs a task for a group
- * only while that group is stopped. Thread-safe.
+ * Connects the {@code ApplyGate} of each group of a node to the {@code PromiseFile} and to the other members. It runs a
+ * recovery task for a group only while that group is stopped at a write. Thread-safe.
  */
 public final class FailedWrites implements ApplyGate.Recovery {
 
@@ -77,7 +77,10 @@ public final class FailedWrites implements ApplyGate.Recovery {
         return () -> attend(group, gate);
     }
 
-    /** Reacts to a promise of this node, which is {@code forced} if an operator has told it to void the write. */
+    /**
+     * Starts or wakes the recovery after this node has promised never to make a write visible. {@code forced} is true
+     * if an operator has told this node to void the write.
+     */
     void onPromise(GuardedGroup group, EntryId write, boolean forced) {
         Task task = attend(group.name(), group.gate());
         if (forced) {
@@ -114,7 +117,7 @@ public final class FailedWrites implements ApplyGate.Recovery {
         new VoidCommand(group, index, timeout).run();
     }
 
-    /** The recoveries of one group, one after the other. */
+    /** Runs the recoveries of one group from its stops, one after the other. */
     private final class Task {
         private final String name;
         private final ApplyGate gate;

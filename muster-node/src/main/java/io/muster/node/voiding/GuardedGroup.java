@@ -16,7 +16,7 @@ final class GuardedGroup extends GroupAccess {
     private final PromiseFile promises;
     private final long startedMillis;
 
-    /** {@code startedMillis} is when this process started. */
+    /** Creates the group. {@code startedMillis} is the wall-clock time at which this process started. */
     GuardedGroup(LocalGroup local, NodeAccess access, ApplyGate gate, PromiseFile promises, long startedMillis) {
         super(local, access);
         this.gate = gate;
@@ -37,7 +37,7 @@ final class GuardedGroup extends GroupAccess {
         return promised;
     }
 
-    /** Tells later processes that none has made a write visible so far, if that is certain. */
+    /** Records on disk, for later processes, that no process has made the write visible so far, if that is certain. */
     void noteFailure(EntryId write) {
         gate.note(
                 write,
@@ -60,7 +60,7 @@ final class GuardedGroup extends GroupAccess {
         return ownsHistory && gate.wasNeverVisible(write);
     }
 
-    /** Returns the name of an entry's write, or of its first one. */
+    /** Returns the name of the write in an entry, or of the first write if the entry has several. */
     String describe(Entry entry) {
         try {
             return entry.kind() == EntryKind.COMMAND

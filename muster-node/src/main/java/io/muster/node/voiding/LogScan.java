@@ -55,11 +55,11 @@ final class LogScan {
     }
 
     private void addHolders(Payload members) {
-        // The earliest directory id counts: a member that has got another one has lost what it applied.
+        // Keeps each member's earliest directory id. A member that has another one now has lost what it applied.
         group.holders(Membership.decode(members)).forEach(each -> holders.putIfAbsent(each.id(), each));
     }
 
-    /** Takes the page that has arrived, and asks for the next. */
+    /** Processes the page of log entries that has been read, if any, and requests the next page. */
     void step(Runnable wake) {
         if (page != null && page.isDone()) {
             page.resultNow().forEach(this::take);
@@ -72,7 +72,7 @@ final class LogScan {
                 && snapshot != null
                 && next <= snapshot.last().index()
                 && snapshot.last().index() < write) {
-            // The log may have been compacted up to there.
+            // Skips to the end of the snapshot, because the log may have been compacted up to it.
             next = snapshot.last().index() + 1;
             configuration = 0;
             holders.clear();
@@ -150,7 +150,7 @@ final class LogScan {
         return own == null ? 0 : own.directoryId();
     }
 
-    /** Returns the write and the later ones that the leader would refuse now. */
+    /** Returns the index of the write and those of its later repetitions, which the leader would now refuse. */
     List<Long> withRepeats() {
         return Stream.concat(Stream.of(write), repeats.stream()).toList();
     }

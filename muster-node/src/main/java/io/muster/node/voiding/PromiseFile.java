@@ -17,11 +17,12 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The file in which a node keeps its promises, and the write at which each group has failed.
+ * The file in which a node keeps its promises never to make a write visible, and the write at which each group has
+ * failed.
  *
- * <p>A failure tells the next process that this one did not apply the write, although the write is in the log. It is
- * erased before the write becomes visible. The file is a checksum
- * followed by MessagePack values: group, index, term and a flag for each note. Thread-safe.
+ * <p>A failure note tells the next process that this one did not apply the write, although the write is in the log. The
+ * note is erased before the write becomes visible. The file is a checksum followed by MessagePack values: group, index,
+ * term and a flag for each note. Thread-safe.
  */
 final class PromiseFile {
 
@@ -30,7 +31,9 @@ final class PromiseFile {
 
     private static final int BYTES_MAX = 16 << 20;
 
-    /** A write that this node has promised never to run, or else one at which it has failed. */
+    /**
+     * A write that this node has promised never to run or, if {@code promised} is false, one at which it has failed.
+     */
     record Note(int group, EntryId write, boolean promised) {}
 
     private final LogDevice files;
@@ -75,7 +78,7 @@ final class PromiseFile {
     }
 
     /**
-     * Stores a note in place of the group's failure, and drops those that a snapshot includes.
+     * Stores a note. Drops the group's failure note, and its promises up to {@code snapshotIndex}.
      *
      * @throws UncheckedIOException if the note is not durable
      */
@@ -87,7 +90,7 @@ final class PromiseFile {
         }
     }
 
-    /** Erases the failure of a group, because that write is about to become visible. */
+    /** Erases a group's failure note, because the failed write is about to become visible. */
     synchronized void eraseFailure(int group) {
         store(stored.stream()
                 .filter(each -> each.group != group || each.promised)

@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Drives the rebuild of a dirty state, and repeats one that has failed. Confined to its {@link StopRecovery}. */
+/**
+ * Drives the rebuild of a dirty state, which a failed write has partly changed, and retries a rebuild that has failed.
+ * Confined to its {@link StopRecovery}.
+ */
 final class Rebuilder {
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final ExponentialBackoff RETRY =
             ExponentialBackoff.doubling(Duration.ofSeconds(1), Duration.ofSeconds(32));
 
-    /** The number of replayed entries from which a snapshot pays, because a failed write tends to be repeated. */
+    /** A rebuild of at least this many entries is followed by a snapshot, because failed writes tend to recur. */
     private static final long SAVES_FROM = 1000;
 
     private final GuardedGroup group;
@@ -38,7 +41,7 @@ final class Rebuilder {
     }
 
     /**
-     * Does what is due.
+     * Starts, continues or retries the rebuild, and resumes the group when it is complete.
      *
      * @param usableBelow the lowest index at which a stored snapshot may include a voided write
      */
@@ -102,7 +105,7 @@ final class Rebuilder {
         return problem;
     }
 
-    /** Returns whether the state is dirty, and no rebuild that could still succeed at once is under way. */
+    /** Returns whether the state is still dirty, and either a rebuild has failed or none is running. */
     boolean hasFailed() {
         return group.gate().isDirty() && (failures > 0 || rebuild == null);
     }

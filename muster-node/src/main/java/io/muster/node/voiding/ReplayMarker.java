@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * The file that names the write which a group is replaying. A JVM that exits on an {@link OutOfMemoryError} throws
  * nothing, so only this file tells the next process which write it must not run again.
  *
- * <p>A process can also be killed during a harmless write. A write is therefore blamed only if two processes have ended
+ * <p>A process can also be killed during a harmless write. A write is therefore blamed only if two processes have died
  * in it. The file holds the index and term of the running write, and those of the write in which an earlier process
- * has ended. It is never synced, because it need not survive the machine. Confined to the applier.
+ * died. It is never synced, because it need not survive a crash of the machine. Confined to the applier.
  */
 final class ReplayMarker implements ApplyGate.Marker {
 
@@ -39,7 +39,8 @@ final class ReplayMarker implements ApplyGate.Marker {
         } catch (RuntimeException e) {
             giveUp(e);
         }
-        // A process that ends before its replay must not count the same end again.
+        // Clears the running write. Otherwise, if this process ends before its replay, the same crash would count
+        // twice.
         store(EntryId.ZERO);
         close();
     }
@@ -123,7 +124,7 @@ final class ReplayMarker implements ApplyGate.Marker {
         }
     }
 
-    /** The marker only helps after a crash, so its failure must not stop the replay. */
+    /** Stops using the marker file. It only helps after a crash, so its failure must not stop the replay. */
     private void giveUp(RuntimeException cause) {
         broken = true;
         LOG.log(Level.WARNING, NodeCodes.LOG_FAILED + " cannot use the file " + name + ": " + cause.getMessage());

@@ -26,8 +26,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends one stop of a group, or the wait for one write that does not return. Each step compares the group with its log
- * and with the other members. Confined to one repeater.
+ * Recovers a group from one stop at a write, or from one write that does not return. Each step compares the group's
+ * state with its log and with the other members. Confined to one {@code Repeater}.
  */
 final class StopRecovery {
 
@@ -54,7 +54,7 @@ final class StopRecovery {
     private final Resync resync;
     private final Agreement agreement;
 
-    // Reads the log again once the write is among the repeated ones, to find its repetitions.
+    // A second scan that finds the write's repetitions. It starts once the write is in {@code RepeatedWrites}.
     private @Nullable LogScan repeats;
     private @Nullable VoidDecision decision;
     private long restoring;
@@ -121,7 +121,9 @@ final class StopRecovery {
         }
     }
 
-    /** Returns whether the group is still at the entry, in the same way. */
+    /**
+     * Returns whether this recovery still applies: the group is in the same stop, or is still running the same entry.
+     */
     @SuppressWarnings("ReferenceEquality") // Each stop is one object, also if it is at the same entry.
     boolean isCurrent() {
         Entry running = group.gate().running();
@@ -129,7 +131,8 @@ final class StopRecovery {
     }
 
     /**
-     * Does what is due, and returns when to look again.
+     * Takes the next steps towards voiding the write or copying another replica's state. Returns the delay until the
+     * next call.
      *
      * @param forcedIndex the index of the write that an operator has told this node to void, or 0
      */
@@ -166,7 +169,8 @@ final class StopRecovery {
     private void accept(VoidDecision found) {
         if (missed == null) {
             recordRepeat(found.content().reason());
-            // After a restart, the write must not run before the entry that voids it has been read.
+            // Stores a promise, so that after a restart the write does not run before the entry that voids it has been
+            // read.
             store("voided", () -> group.promise(entry.id()));
         }
         decision = found;
@@ -200,7 +204,10 @@ final class StopRecovery {
         return rebuilder.hasFailed() ? agreement.with(WriteState.Kind.APPLIED, WriteState.Kind.VOIDED) : List.of();
     }
 
-    /** Gives up a write that has run too long, unless this node may have answered it and no other has its effect. */
+    /**
+     * Promises never to make a write visible if it has run too long. Does not do so if this node may already have
+     * answered the write and no other replica has applied it.
+     */
     private void giveUpIfOverdue(boolean appliedElsewhere) {
         if (group.gate().nanosLeft() <= 0 && (appliedElsewhere || isCertain())) {
             store("overdue", () -> group.promise(entry.id()));
@@ -249,7 +256,8 @@ final class StopRecovery {
             }
         } else if (!donors.isEmpty()
                 && (decision != null || scan.hasReached(group.local().status().term()))) {
-            // Until the scan is that far, the donor may be a member that was absent when the write was voided.
+            // Waits for the scan to reach the current term. Until then, the donor may be a member that was absent when
+            // the write was voided.
             resync.step(donors, least, wake);
         }
     }

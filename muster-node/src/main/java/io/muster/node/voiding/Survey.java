@@ -56,7 +56,7 @@ final class Survey {
         return answers.keySet();
     }
 
-    /** Returns the members that have given one of the answers so far. */
+    /** Returns the members that have so far answered with one of {@code kinds}. */
     List<String> with(WriteState.Kind... kinds) {
         return answers.keySet().stream()
                 .filter(id -> Objects.requireNonNull(answers.get(id)).isDone()
@@ -64,7 +64,7 @@ final class Survey {
                 .toList();
     }
 
-    /** Returns whether all members but {@code excused} absent ones have given one of the answers. */
+    /** Returns whether all members, except {@code excused} absent ones, have answered with one of {@code kinds}. */
     boolean isUnanimous(int excused, WriteState.Kind... kinds) {
         return with(kinds).size() + excused == answers.size();
     }

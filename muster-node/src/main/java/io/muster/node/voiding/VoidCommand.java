@@ -41,7 +41,7 @@ final class VoidCommand {
             ask(stuck.stream().map(MemberInfo::of).toList(), VoidRequests.Step.GIVE_UP, write);
         }
         requireVoidable(first);
-        // Each request to an absent member would take its full timeout.
+        // Leaves out the absent members, because each request to one would take its full timeout.
         List<String> absent = first.with(WriteState.Kind.ABSENT);
         List<MemberInfo> present =
                 holders().stream().filter(each -> !absent.contains(each.id())).toList();

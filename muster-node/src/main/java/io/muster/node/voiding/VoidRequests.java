@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
 final class VoidRequests {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** What a member is asked to do. The names are sent. The first four are answered with a {@link WriteState}. */
+    /** The requests to a member. They are sent by name. The first four are answered with a {@link WriteState}. */
     enum Step {
         ASK,
-        /** Promises, if the member has failed and is certain. */
+        /** Promise never to make the write visible, if the member has failed at it and certainly never applied it. */
         PROMISE,
-        /** Promises, unless this process has applied the write. */
+        /** Promise never to make the write visible, unless this process has applied it. */
         GIVE_UP,
-        /** Gives up, and has the write voided without asking the others. */
+        /** Like {@code GIVE_UP}, and then have the write voided without asking the other members. */
         FORCE,
-        /** Appends the entry that voids the write, if the member leads. */
+        /** Append the entry that voids the write, if the member leads. */
         APPEND,
         /** See {@link Resync}. */
         SNAPSHOT
@@ -62,7 +62,7 @@ final class VoidRequests {
                 .send(node, Resync.TOPIC, request.toByteArray(), TIMEOUT));
     }
 
-    /** Passes a proposal to the leader. Only a leader that proposes for itself excuses members. */
+    /** Passes a proposal to the leader. Only the leader's own proposals can excuse members from promising. */
     static void propose(GuardedGroup group, VoidProposer.Proposal proposal) {
         if (group.leads() || !proposal.excused().isEmpty()) {
             group.onLoop(() -> group.local().driver().voids().propose(proposal));

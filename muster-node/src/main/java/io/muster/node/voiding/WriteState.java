@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  */
 record WriteState(Kind kind, long term) {
 
-    /** The answers. Their names are sent. */
+    /** The possible answers of a member. They are sent by name. */
     enum Kind {
         /** The member has applied the write, and can give its state to others. */
         APPLIED("has applied it"),

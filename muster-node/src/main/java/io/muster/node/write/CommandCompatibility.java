@@ -103,7 +103,7 @@ public final class CommandCompatibility {
     @Nullable
     MusterException refusalOfClient(Payload envelope) {
         if (gate.hasActiveRelease()) {
-            // The replicas decode strictly, and skip what the active release does not know.
+            // No check is needed: the replicas decode strictly, and skip what the active release does not know.
             return null;
         }
         ApplicationBuild build = ApplicationBuild.of(handler);

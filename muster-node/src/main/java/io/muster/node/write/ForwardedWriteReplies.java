@@ -101,7 +101,8 @@ public final class ForwardedWriteReplies {
             return null;
         }
         if (!command && Envelope.isRelease(propose.payload())) {
-            // The chunks of a base must not fill the disk, and the entry that aborts their switch must pass.
+            // Only large release entries are refused on a full disk. The chunks of a base must not fill the disk, but
+            // the entry that aborts their switch must pass.
             return propose.payload().size() > RELEASE_ENTRY_BYTES ? placement.full(null, now) : null;
         }
         MusterException paused = versions.pause(null);
