@@ -8,7 +8,10 @@ import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InvocationContext;
 import org.jspecify.annotations.Nullable;
 
-/** The only interceptor of a method. Nothing can retry its call or change its thread, so it keeps no context data. */
+/**
+ * Routes a method that has no other interceptor. Nothing can retry the call or move it to another thread, so the
+ * caller's context is not stored in the context data.
+ */
 @RoutedDirectly
 @Interceptor
 @Priority(Interceptor.Priority.PLATFORM_AFTER + 901)

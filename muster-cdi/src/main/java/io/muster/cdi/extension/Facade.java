@@ -81,8 +81,8 @@ final class Facade {
     }
 
     /**
-     * Copies the bindings that other extensions added during discovery, because the configurator starts from the bare
-     * class.
+     * Copies the interceptor bindings that other extensions added during discovery. The configurator knows only the
+     * annotations of the class file.
      */
     private <T> void copyMissingBindings(AnnotatedType<T> seen, AnnotatedTypeConfigurator<T> configurator) {
         for (Annotation annotation : seen.getAnnotations()) {

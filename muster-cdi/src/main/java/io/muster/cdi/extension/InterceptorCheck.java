@@ -93,7 +93,7 @@ final class InterceptorCheck {
         }
     }
 
-    /** A CDI Lite container has no attributes for a type, but it has made the class a bean itself. */
+    /** Returns the bean's decorators. CDI Lite lacks {@code createBeanAttributes}, so its own bean is looked up. */
     private List<Decorator<?>> decorators(ReplicatedBean<?> bean) {
         BeanAttributes<?> declared;
         try {
@@ -108,7 +108,10 @@ final class InterceptorCheck {
                 declared.getTypes(), declared.getQualifiers().toArray(Annotation[]::new));
     }
 
-    /** Only a CDI Full container can define an annotation otherwise than its source does. */
+    /**
+     * Returns the meta-annotations of a binding or stereotype. Only CDI Full can redefine them, so CDI Lite uses
+     * reflection.
+     */
     private static Set<Annotation> definition(Class<? extends Annotation> type, Supplier<Set<Annotation>> ofContainer) {
         try {
             return ofContainer.get();
@@ -120,7 +123,7 @@ final class InterceptorCheck {
     private Map<Class<? extends Annotation>, Annotation> bindings(AnnotatedType<?> type, AnnotatedMethod<?> method) {
         Map<Class<? extends Annotation>, Annotation> bindings = new LinkedHashMap<>();
         collect(type.getAnnotations(), bindings);
-        // a binding of the method takes the place of the same one of the class
+        // A binding on the method overrides a binding of the same type on the class.
         collect(method.getAnnotations(), bindings);
         return bindings;
     }

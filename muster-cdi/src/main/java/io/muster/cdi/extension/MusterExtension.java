@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * class as a client proxy, so other classes must use its methods and not its fields.
  */
 public class MusterExtension implements Extension {
-    /** An observer priority before those of applications and runtimes, which may open HTTP at the same event. */
+    /** An observer priority that precedes applications and runtimes, which may start HTTP on the same event. */
     private static final int EARLY = Interceptor.Priority.LIBRARY_BEFORE;
     /** An observer priority after those of applications, so that their observers can still call the node. */
     private static final int LATE = Interceptor.Priority.PLATFORM_AFTER;
@@ -66,7 +66,7 @@ public class MusterExtension implements Extension {
     private final List<AnnotatedType<?>> bystanders = new ArrayList<>();
     private final List<AnnotatedType<?>> interceptors = new ArrayList<>();
     private final Addon addon = Addon.create();
-    // Containers may fire the events of different classes on different threads.
+    // The enabled bean classes. The set is concurrent, because a container may fire events on several threads.
     private final Set<Class<?>> enabled = ConcurrentHashMap.newKeySet();
     private final Set<Class<?>> injected = ConcurrentHashMap.newKeySet();
     private final UndiscoveredClasses undiscovered = new UndiscoveredClasses();
@@ -84,7 +84,7 @@ public class MusterExtension implements Extension {
         beans(addon).forEach(type -> event.addAnnotatedType(type, "muster." + type.getSimpleName()));
     }
 
-    /** Returns Muster's own beans and interceptors, which either front end adds. */
+    /** Returns Muster's own beans and interceptors, which both the portable and the build extension register. */
     public static List<Class<?>> beans(Addon addon) {
         List<Class<?>> beans = new ArrayList<>(List.of(
                 CallerInterceptor.class, RouterInterceptor.class, DirectInterceptor.class, NodeProducers.class));
@@ -98,7 +98,10 @@ public class MusterExtension implements Extension {
         return OptionalBeans.isAbsent(className);
     }
 
-    /** Returns the groups that need a readiness check of their own: all but the default group, or else the first. */
+    /**
+     * Returns the groups that need their own readiness check: all except the default group or, if there is no default
+     * group, all except the first.
+     */
     public static List<String> furtherGroups(Collection<String> groups) {
         List<String> others = new ArrayList<>(groups);
         if (!others.remove(MusterNode.DEFAULT_GROUP) && !others.isEmpty()) {
@@ -114,7 +117,7 @@ public class MusterExtension implements Extension {
                     .filterMethods(intercepted)
                     .forEach(method -> method.add(addon.interceptorBinding()));
         }
-        // A jar that was merged with Muster's may not exclude the other front end.
+        // Veto the CDI Lite classes: a jar that was merged with Muster's may not exclude them from discovery.
         if (event.getAnnotatedType().getJavaClass().getName().startsWith("io.muster.cdi.extension.lite.")) {
             event.veto();
         }
@@ -158,7 +161,10 @@ public class MusterExtension implements Extension {
         }
     }
 
-    /** Interceptors that only a {@code beans.xml} can enable. Late, since other extensions may add the priority. */
+    /**
+     * Collects interceptors that only a {@code beans.xml} can enable. It runs late, because other extensions may add a
+     * priority.
+     */
     <T> void collectInterceptors(
             @Observes @Priority(Interceptor.Priority.PLATFORM_AFTER) @WithAnnotations(Interceptor.class)
                     ProcessAnnotatedType<T> event) {
@@ -169,8 +175,8 @@ public class MusterExtension implements Extension {
     }
 
     /**
-     * Reports all mistakes here: later, an injection point of a final class would end as a bare message of the
-     * container.
+     * Validates the deployment and adds the beans. All problems are reported in this phase, because later the container
+     * would reject the injection of a final class with only its own message.
      */
     void addBeans(@Observes AfterBeanDiscovery event, BeanManager container) {
         Problems problems = new Problems();
@@ -226,7 +232,7 @@ public class MusterExtension implements Extension {
         return Objects.requireNonNull(archive, "the deployment has not been validated");
     }
 
-    /** The payload differs between containers and is not used. */
+    /** Starts the node. The event's payload differs between containers and is not used. */
     void start(@Observes @Priority(EARLY) @Initialized(ApplicationScoped.class) Object event) {
         MusterLifecycle known = lifecycle;
         if (known != null) {
@@ -234,7 +240,7 @@ public class MusterExtension implements Extension {
         }
     }
 
-    /** After the application's own observers, which may prepare what singletons and schedules need. */
+    /** Starts the services after the application's observers, which may prepare what singletons and schedules need. */
     void startServices(@Observes @Priority(LATE) @Initialized(ApplicationScoped.class) Object event) {
         MusterLifecycle known = lifecycle;
         if (known != null) {
@@ -242,12 +248,12 @@ public class MusterExtension implements Extension {
         }
     }
 
-    /** Before the application's own observers, which may close what running work needs. */
+    /** Drains the services before the application's observers run, which may close what running work needs. */
     void drainAtShutdown(@Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) Shutdown event) {
         drain(event);
     }
 
-    /** Containers differ in which of the two events they fire first. */
+    /** Drains the services. Containers differ in whether they fire this event or {@code Shutdown} first. */
     void drain(
             @Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) @BeforeDestroyed(ApplicationScoped.class)
                     Object event) {

@@ -104,7 +104,7 @@ public final class MusterLifecycle {
         StorageLookup.check(container, problems);
     }
 
-    /** Measures the calls of facades. A container that creates the facades itself also measures them itself. */
+    /** Sets the meters for calls of replicated beans. A container that creates the facades measures them itself. */
     void measureWith(CallMeters measuring) {
         meters = measuring;
     }
@@ -117,7 +117,7 @@ public final class MusterLifecycle {
         return services;
     }
 
-    /** Makes the plain instances and starts the node. Does nothing the second time. */
+    /** Creates the replica instances and starts the node. Further calls have no effect. */
     public synchronized void start(BeanManager container) {
         if (running != null || phase != ClusterStatus.Phase.STARTING) {
             return;
@@ -155,7 +155,7 @@ public final class MusterLifecycle {
                         deployment.config().calls(),
                         ReadAnalysis.threadBoundReads(container)));
         phase = ClusterStatus.Phase.RUNNING;
-        // Only the first listener gets the events since the start, and the services listen too.
+        // Register before the services do: only the first listener receives the events since the node's start.
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         StartupGate events = new StartupGate(event -> deliver(event, container, application));
         try {
@@ -190,8 +190,8 @@ public final class MusterLifecycle {
     }
 
     /**
-     * Stops the node without hiding why the start has failed. A container whose start fails may fire no shutdown event,
-     * and the node would go on leading without its beans.
+     * Stops the node after a failed start, without masking {@code failure}. The container may fire no shutdown event in
+     * that case, and the node would continue to lead without its beans.
      */
     private void stopAfter(Throwable failure) {
         try {
@@ -240,7 +240,7 @@ public final class MusterLifecycle {
         }
     }
 
-    /** Stops the node, then ends the plain instances. Does nothing the second time, or if nothing was started. */
+    /** Stops the node and destroys the replica instances. Does nothing if they are stopped or never started. */
     public synchronized void stop() {
         phase = ClusterStatus.Phase.STOPPING;
         Running known = running;
@@ -252,7 +252,8 @@ public final class MusterLifecycle {
             }
             published.stop();
             running = null;
-            // The store of closed workflows can close only after the node, and the JVM may end next.
+            // Stop the services again to close the store of closed workflows. It can close only after the node, and the
+            // JVM may exit next.
             services.stop();
         }
         ReplicaInstances plain = instances;

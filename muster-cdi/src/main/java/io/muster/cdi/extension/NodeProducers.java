@@ -14,7 +14,7 @@ import jakarta.enterprise.inject.Produces;
 import java.time.Clock;
 import java.util.random.RandomGenerator;
 
-/** Produces the injectable views of the node, under either front end. */
+/** Produces the injectable views of the node, in both CDI Full and CDI Lite containers. */
 @Dependent
 class NodeProducers {
     @Produces

@@ -18,7 +18,7 @@ final class PeerBeans {
     private PeerBeans() {}
 
     static PeerExtensions find(BeanManager container) {
-        // Iterating an Instance would drop all other authenticators as soon as one is an alternative.
+        // Use getBeans: iterating an Instance would drop all other authenticators if one is an alternative.
         List<PeerAuthenticator> authenticators =
                 container.getBeans(PeerAuthenticator.class, Any.Literal.INSTANCE).stream()
                         .sorted(Comparator.<Bean<?>>comparingInt(PeerBeans::priority)

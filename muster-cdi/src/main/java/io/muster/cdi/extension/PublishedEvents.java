@@ -18,7 +18,7 @@ final class PublishedEvents {
 
     /** Creates the queue of a group. */
     EventQueue queue(String group, BeanManager container) {
-        // An observer of Object, such as a framework's, does not ask for this event.
+        // Only an observer of exactly EventsMissed counts, not an observer of Object such as a framework's.
         boolean reportsMissed = container.resolveObserverMethods(new EventsMissed(group)).stream()
                 .anyMatch(observer -> observer.getObservedType() == EventsMissed.class);
         Event<Object> events = container.getEvent();

@@ -15,7 +15,7 @@ final class StartupGate implements Consumer<ClusterEvent> {
     private final Thread starter = Thread.currentThread();
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
 
-    /** The simulator delivers events on the starting thread, which must not wait for itself. */
+    /** Events that arrived on the starting thread, as in the simulator. That thread must not wait for itself. */
     private final Queue<ClusterEvent> held = new ArrayDeque<>();
 
     StartupGate(Consumer<ClusterEvent> observers) {

@@ -35,7 +35,10 @@ final class UndiscoveredClasses {
         }
     }
 
-    /** A class with such an annotation is missing on purpose, for example because a test replaces it. */
+    /**
+     * Returns whether an annotation defines a bean. A class that has one and was not discovered is excluded on purpose,
+     * for example because a test replaces it.
+     */
     private static boolean definesBean(Annotation annotation) {
         return annotation.annotationType().isAnnotationPresent(NormalScope.class)
                 || annotation.annotationType().isAnnotationPresent(Stereotype.class);

@@ -25,7 +25,7 @@ public class ActivityMethods {
         activities.put(new Key(bean, method), activity);
     }
 
-    /** The target may be an instance of the container's subclass. */
+    /** Returns the activity of a method. Superclasses are searched, as the target may be a container's subclass. */
     ActivityType find(Class<?> target, Method method) {
         for (Class<?> bean = target; bean != null; bean = bean.getSuperclass()) {
             ActivityType found = activities.get(new Key(bean, method));

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
-/** The locks that this node holds for adopted methods. */
+/** The locks that this node holds for adopted methods, which another scheduler calls on every node. */
 @ApplicationScoped
 public class AdoptedLocks {
-    /** Another node may have fired the same occurrence just before the lock moved. */
+    /** How long a new lock holder skips calls, because the previous holder may just have run the same occurrence. */
     private static final Duration SETTLE = Duration.ofSeconds(1);
 
     private static final int NAME_MAX = 200;

@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Finds the methods with Helidon's or Jakarta's schedule annotations, and campaigns for each of them. */
+/**
+ * Finds the methods with Helidon's or Jakarta's schedule annotations, and competes for a lock for each, so that it runs
+ * on one node only.
+ */
 public final class AdoptionBinding implements ServiceBinding {
     private static final String KEY = CdiKeys.SCHEDULING_ADOPT.name();
     private static final String ASYNCHRONOUS = "jakarta.enterprise.concurrent.Asynchronous";

@@ -22,7 +22,7 @@ public class ApplicationBeans {
         this.resolvers = resolvers;
     }
 
-    /** Returns the application's only resolver, or the one that resolves nothing. */
+    /** Returns the application's only resolver, or {@code ShardGroupResolver.NONE} if it has none. */
     ShardGroupResolver resolver() {
         if (resolvers.isAmbiguous()) {
             throw new DeploymentRejectedException(List.of(DeploymentErrors.ENTITY_OPTIONS

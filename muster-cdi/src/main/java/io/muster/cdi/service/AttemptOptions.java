@@ -10,7 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads how the attempts at an activity or a job run. A wrong value causes an {@link IllegalArgumentException}. */
+/**
+ * Reads the retry and timeout options of an activity or a job from its annotation. An invalid value causes an {@link
+ * IllegalArgumentException}.
+ */
 final class AttemptOptions {
     private AttemptOptions() {}
 
@@ -68,12 +71,15 @@ final class AttemptOptions {
         }
     }
 
-    /** Returns the attribute {@code keyWindow}, or null for the retention. */
+    /** Parses the attribute {@code keyWindow}. Returns null if it is empty, in which case the retention applies. */
     static @Nullable Duration keyWindow(String text, Inspection inspection) {
         return inspection.expand(text).isEmpty() ? null : duration("keyWindow", text, inspection);
     }
 
-    /** Returns the name of a configured queue, or the empty string. A misspelled name must not escape its limits. */
+    /**
+     * Returns the name of a configured queue, or the empty string. An unknown name is rejected, so that a misspelling
+     * cannot bypass the queue's limits.
+     */
     static String queue(String text, Inspection inspection) {
         String name = inspection.expand(text);
         if (!name.isEmpty() && !QueueConfig.declares(inspection.config(), Names.checkQueue(name))) {

@@ -21,7 +21,7 @@ public final class BeanAccess {
     private final BeanContainer container;
     private final Bean<?> requestControl;
 
-    /** A controller is costly to create and not thread-safe, so each serves one call at a time. */
+    /** Pools the request context controllers, which are costly to create and not thread-safe. */
     private final Queue<Control> idle = new ArrayBlockingQueue<>(IDLE_MAX);
 
     private record Control(RequestContextController request, CreationalContext<?> creation) {}
@@ -64,12 +64,13 @@ public final class BeanAccess {
     }
 
     /**
-     * Runs code in a request context, on the bean's instance with its interceptors. A dependent one ends afterwards.
+     * Runs code on a bean's instance, with its interceptors, in a request context. A {@code @Dependent} instance is
+     * destroyed afterwards.
      */
     public <B, R extends @Nullable Object> R use(Bean<B> bean, Use<B, R> code) throws Exception {
         return inRequest(() -> {
             CreationalContext<B> creation = container.createCreationalContext(bean);
-            // Not the client proxy, which does not forward private methods.
+            // Use the contextual instance, because the client proxy does not forward private methods.
             B instance = container.getContext(bean.getScope()).get(bean, creation);
             try {
                 return code.with(instance);

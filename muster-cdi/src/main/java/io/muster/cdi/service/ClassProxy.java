@@ -184,7 +184,7 @@ final class ClassProxy {
         return code.toByteArray();
     }
 
-    /** Returns the distance of a type's load and return instructions from those of {@code int}. */
+    /** Returns the offset of a type's load and return opcodes from those of {@code int}. */
     private static int kind(Class<?> type) {
         return type.isPrimitive()
                 ? List.of(long.class, float.class, double.class).indexOf(type) + 1

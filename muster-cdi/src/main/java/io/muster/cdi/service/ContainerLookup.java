@@ -17,7 +17,7 @@ final class ContainerLookup {
         return bean.isResolvable() ? Optional.of(bean.get()) : jndi(type, names);
     }
 
-    /** Returns the object of the first name that is bound to one of a type. */
+    /** Looks up JNDI names in order, and returns the first bound object that is an instance of {@code type}. */
     @SuppressWarnings("BanJNDI") // the names are constants or configuration, never input
     static <T> Optional<T> jndi(Class<T> type, String... names) {
         for (String name : names) {

@@ -3,7 +3,10 @@ package io.muster.cdi.service;
 import io.muster.service.Services;
 import io.muster.spi.ContextCarrier;
 
-/** Gives the services the beans that are {@link ContextCarrier}s, which restore their values in a request context. */
+/**
+ * Registers the {@link ContextCarrier} beans with the services. The carriers restore their values inside a request
+ * context.
+ */
 final class ContextBinding implements ServiceBinding {
     @Override
     public void prepare(Services services, BeanAccess beans) {

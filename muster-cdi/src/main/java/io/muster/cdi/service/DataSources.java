@@ -64,13 +64,13 @@ final class DataSources {
         DataSource source = ContainerLookup.jndi(DataSource.class, DEFAULT_NAME)
                 .orElseThrow(() -> absent(users, "the runtime has no default data source"));
         if (dialect(source).equals("h2")) {
-            // Each node would have a database of its own, which nobody has chosen.
+            // Refuse it: each node would have its own database, which the application did not choose.
             throw absent(users, DEFAULT_NAME + " is the server's sample database, H2");
         }
         return source;
     }
 
-    /** Returns the data source of a test in which test doubles may replace all its users. It makes no check. */
+    /** Returns the data source, if any, without checking it. For tests where doubles may replace all its users. */
     Optional<DataSource> ifPresent(Optional<String> name) {
         try {
             Annotation qualifier = name.isPresent() ? NamedLiteral.of(name.get()) : Default.Literal.INSTANCE;
@@ -92,10 +92,11 @@ final class DataSources {
                 .toList());
     }
 
-    /** Returns the name of the dialect, or an empty string if the database does not answer. That is no error. */
+    /** Returns the name of the dialect, or an empty string if the database does not answer, which is not an error. */
     private String dialect(DataSource source) {
         if (TestRunners.simulated()) {
-            // The simulator runs no task while this thread waits. The steps report an unsupported database.
+            // Skip the probe: the simulator runs no task while this thread waits. An unsupported database is then
+            // reported by the SQL steps.
             return "";
         }
         CompletableFuture<String> name = new CompletableFuture<>();

@@ -36,7 +36,7 @@ final class DatabaseProbe {
         }
     }
 
-    /** Returns whether the database answers, or ever has. A later outage thus stalls the steps, as in production. */
+    /** Returns whether the database has ever answered. A later outage therefore stalls SQL steps, as in production. */
     synchronized boolean hasAnswered() {
         DataSource source = database.source();
         answered |=

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class DiscardedResults {
     private DiscardedResults() {}
 
-    /** Returns whether a result of some type would leave work undone. */
+    /** Returns whether a result type represents unfinished work that Muster does not wait for. */
     static boolean isRefused(Class<?> type) {
         return BaseStream.class.isAssignableFrom(type)
                 || (DeferredTypes.isDeferred(type) && DeferredTypes.asUni(type) == null);

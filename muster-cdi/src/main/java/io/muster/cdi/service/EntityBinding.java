@@ -91,7 +91,7 @@ final class EntityBinding implements ServiceBinding {
         }
         beans.forEach(bean -> checkMethods(bean, members.contains(bean), inspection.problems()));
         clients.forEach(site -> checkClient(site, inspection.problems()));
-        // No error, because the application may register that type at run time.
+        // Only warn, because the application may register the entity type at run time.
         for (String key : new EntityOverrides(inspection.config()).unusedKeys(types.keySet())) {
             inspection
                     .problems()

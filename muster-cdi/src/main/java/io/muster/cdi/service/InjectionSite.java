@@ -76,7 +76,7 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
         return sites;
     }
 
-    /** Quarkus injects a field with a qualifier without {@code @Inject}. */
+    /** Returns whether a field is injected. In Quarkus a qualifier suffices, without {@code @Inject}. */
     private static boolean injected(Field field) {
         boolean variable = (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0;
         boolean qualified = field.isAnnotationPresent(Named.class) || field.isAnnotationPresent(ReadOnly.class);
@@ -84,7 +84,7 @@ public record InjectionSite(Type type, AnnotatedElement element, String where) {
                 || (variable && qualified && !field.isAnnotationPresent(Produces.class));
     }
 
-    /** Some containers inject the only constructor of a class without {@code @Inject}. */
+    /** Returns the injected parameters. Some containers inject a class's only constructor without {@code @Inject}. */
     private static List<Parameter> injected(Executable callable) {
         List<Parameter> parameters = List.of(callable.getParameters());
         boolean only = callable instanceof Constructor<?>

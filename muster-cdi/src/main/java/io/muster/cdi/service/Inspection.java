@@ -82,7 +82,10 @@ public final class Inspection {
                 .toList();
     }
 
-    /** An override of {@code save(T)} has other parameter classes, so the types are resolved first. */
+    /**
+     * Returns whether two methods have the same signature in a bean. Type variables are resolved first, because an
+     * override of {@code save(T)} has other parameter classes.
+     */
     static boolean sameSignature(Class<?> bean, Method one, Method other) {
         return one.getName().equals(other.getName()) && parameters(bean, one).equals(parameters(bean, other));
     }

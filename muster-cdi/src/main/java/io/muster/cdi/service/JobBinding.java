@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class JobBinding implements ServiceBinding {
     private static final Set<Class<?>> INJECTED = Set.of(Jobs.class, Queues.class, StoredSchedules.class);
 
-    /** Applies the checks of the registration at deployment. Its code is never called. */
+    /** A catalog that only validates the jobs at deployment. The code registered in it is never called. */
     private final WorkflowCatalog trial = new WorkflowCatalog();
 
     private final List<Found> jobs = new ArrayList<>();

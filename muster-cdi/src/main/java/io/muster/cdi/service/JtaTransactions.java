@@ -40,7 +40,8 @@ final class JtaTransactions implements Transactions {
                 TransactionSynchronizationRegistry.class,
                 "java:comp/TransactionSynchronizationRegistry",
                 "java:jboss/TransactionSynchronizationRegistry");
-        // A server may refuse its UserTransaction outside of a component, and Quarkus removes that bean if unused.
+        // Prefer the TransactionManager: a server may refuse its UserTransaction outside a component, and Quarkus
+        // removes that bean if it is unused.
         Optional<UserTransaction> control = ContainerLookup.find(
                         container, TransactionManager.class, "java:appserver/TransactionManager")
                 .<UserTransaction>map(Demarcation::new)
@@ -82,7 +83,7 @@ final class JtaTransactions implements Transactions {
         try {
             control.begin();
         } finally {
-            // The timeout belongs to the thread, and a transaction of REQUIRES_NEW must get the runtime's default.
+            // Reset the thread's timeout, so that a REQUIRES_NEW transaction gets the runtime's default.
             control.setTransactionTimeout(0);
         }
         return new Begun();

@@ -22,7 +22,7 @@ public interface ServiceBinding {
         return List.of();
     }
 
-    /** Names the declared work that a client leaves to the members. */
+    /** Describes the declared work, such as jobs and schedules, that only members run and a client does not. */
     default Stream<String> workOfMembers() {
         return Stream.empty();
     }
@@ -40,6 +40,6 @@ public interface ServiceBinding {
     /** Registers what callers need. It runs right after the node has started, before the application's observers. */
     default void prepare(Services services, BeanAccess beans) {}
 
-    /** Starts background work. It runs after the application's observers of the start. */
+    /** Starts background work. It runs after the application's startup observers. */
     default void start(Services services, BeanAccess beans) {}
 }

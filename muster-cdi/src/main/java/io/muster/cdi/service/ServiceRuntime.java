@@ -76,13 +76,16 @@ public class ServiceRuntime implements OpenWork, Addon.Health {
         }
     }
 
-    /** Returns the first relay of this node that makes no progress. */
+    /** Describes the first relay of this node that makes no progress, if there is one. */
     private Optional<String> stall() {
         Services running = services;
         return running == null ? Optional.empty() : running.stalls().stream().findFirst();
     }
 
-    /** Returns how many singletons, schedules and consumers no node runs, by kind and state. Names are not public. */
+    /**
+     * Returns how many singletons, schedules and consumers run on no node, by kind and state. Their names are omitted,
+     * because they are not public.
+     */
     private Optional<String> tasksNotRunning() {
         Services running = services;
         if (running == null

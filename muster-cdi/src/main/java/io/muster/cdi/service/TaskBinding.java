@@ -110,7 +110,7 @@ final class TaskBinding implements ServiceBinding {
         }
     }
 
-    /** Returns null for a schedule that is switched off. */
+    /** Returns the schedule that an annotation declares, or null if it is switched off. */
     private static @Nullable Schedule schedule(ClusterScheduled annotation, Inspection inspection) {
         String cron = inspection.expand(annotation.cron());
         String every = inspection.expand(annotation.every());
@@ -118,7 +118,7 @@ final class TaskBinding implements ServiceBinding {
             throw new IllegalArgumentException("has " + (cron.isEmpty() ? "no times" : "two kinds of times")
                     + ". Set exactly one of cron and every, such as every = \"5m\"");
         }
-        // YAML turns off into false.
+        // "false" also disables a schedule, because YAML converts off to false.
         if (Set.of("off", "false", "disabled", "-").contains((cron + every).toLowerCase(Locale.ROOT))) {
             return null;
         }

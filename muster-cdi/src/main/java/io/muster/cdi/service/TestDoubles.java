@@ -27,8 +27,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the calls of mocks, spies, alternatives and produced objects activities, in tests. The container intercepts
- * none of them, so this class puts a proxy into each field through which workflow code reaches one. It is thread-safe.
+ * Makes sure that, in tests, a call of an activity on a mock, spy, alternative or produced object still runs as an
+ * activity. The container does not intercept those objects, so this class puts a proxy into each field through which
+ * workflow code reaches one. It is thread-safe.
  */
 final class TestDoubles {
     /** How many beans may lie between a workflow and its activities. */
@@ -110,7 +111,7 @@ final class TestDoubles {
         declared.add(new Declared(bean, method, activity));
     }
 
-    /** Returns what the latest call of an activity was made on, if that was not its own bean. */
+    /** Returns the object that received the latest call of an activity, unless that was the activity's own bean. */
     Optional<Target> target(ActivityType activity) {
         return Optional.ofNullable(targets.get(activity));
     }
@@ -126,7 +127,7 @@ final class TestDoubles {
                 .toList();
     }
 
-    /** Replaces the test doubles in the fields of a workflow's instance, and in those of the beans that it uses. */
+    /** Wraps the test doubles in proxies, in the fields of a workflow instance and of the beans that it uses. */
     void journal(Object instance, Class<?> type) throws IllegalAccessException {
         journal(instance, type, 0);
     }
@@ -166,7 +167,10 @@ final class TestDoubles {
         }
     }
 
-    /** Returns the instance behind a reference, if its class declares the bean and it outlives a request. */
+    /**
+     * Returns the instance behind a reference, or null if it is not of the bean's class or its scope is not
+     * application, singleton or dependent.
+     */
     private <B> @Nullable Object unwrap(Bean<B> bean, Object reference) {
         Class<? extends Annotation> scope = bean.getScope();
         Object instance = scope == ApplicationScoped.class
@@ -175,7 +179,7 @@ final class TestDoubles {
         return bean.getBeanClass().isInstance(instance) ? instance : null;
     }
 
-    /** Quarkus installs a mock in the client proxy, at any time. */
+    /** Returns whether a reference is a Quarkus client proxy, in which a test can install a mock at any time. */
     private static boolean acceptsMocks(Object reference) {
         return Stream.of(reference.getClass().getInterfaces())
                 .anyMatch(type -> type.getName().equals("io.quarkus.arc.impl.Mockable"));

@@ -203,7 +203,7 @@ final class TopicBinding implements ServiceBinding {
         return beans;
     }
 
-    /** Also without change streams, because a snapshot may hold the events of an earlier build. */
+    /** Wraps the handler even if no change stream is declared, as a snapshot may hold events of an earlier build. */
     @Override
     public CommandHandler decorate(String group, CommandHandler handler) {
         ChangeSource source = new ChangeSource(handler, List.copyOf(feeds.values()));

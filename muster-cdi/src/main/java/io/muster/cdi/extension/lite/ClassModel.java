@@ -55,7 +55,10 @@ final class ClassModel {
         return known(annotation::declaration);
     }
 
-    /** A library's class may name an annotation or a supertype that is not on the class path. */
+    /**
+     * Returns the result of a lookup, or empty if it fails. A library's class may refer to an annotation or a supertype
+     * that is not on the class path.
+     */
     private static <T> Optional<T> known(Supplier<@Nullable T> lookup) {
         try {
             return Optional.ofNullable(lookup.get());

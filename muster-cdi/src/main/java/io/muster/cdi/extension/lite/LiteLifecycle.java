@@ -42,7 +42,7 @@ public class LiteLifecycle {
     private final LiteApplication application;
     private @Nullable MusterLifecycle lifecycle;
 
-    /** The unused parameters are looked up at run time, and Quarkus removes a bean that nothing injects. */
+    /** The unused parameters keep Quarkus from removing beans that Muster only looks up at run time. */
     @Inject
     @SuppressWarnings("UnusedVariable")
     LiteLifecycle(
@@ -104,12 +104,12 @@ public class LiteLifecycle {
         lifecycle().startServices(container);
     }
 
-    /** Before the application's own observers, which may close what running work needs. */
+    /** Drains the services before the application's observers run, which may close what running work needs. */
     void drainAtShutdown(@Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) Shutdown event) {
         drain(event);
     }
 
-    /** Containers differ in which of the two events they fire first. */
+    /** Drains the services. Containers differ in whether they fire this event or {@code Shutdown} first. */
     void drain(
             @Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) @BeforeDestroyed(ApplicationScoped.class)
                     Object event) {
@@ -120,7 +120,10 @@ public class LiteLifecycle {
         stopNode();
     }
 
-    /** A failed start fires no shutdown event, and a reload in development mode needs the port and the directory. */
+    /**
+     * Stops the node even after a failed start, which fires no shutdown event. A reload in development mode needs the
+     * node's port and data directory.
+     */
     @PreDestroy
     void stopNode() {
         deployed().ifPresent(MusterLifecycle::stop);

@@ -81,7 +81,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         if (ClassModel.replicated(type).isPresent()) {
             config.addAnnotation(Routed.class);
         } else if (hasReplicatedMethod && !type.isAbstract()) {
-            // The stereotype supplies the scope of a class that declares none.
+            // @Replicated is a stereotype, so it supplies the scope if the class declares none.
             config.addAnnotation(Replicated.class).addAnnotation(Routed.class);
         }
         if (type.name().startsWith(OURS) || ClassModel.usesMuster(type)) {
@@ -89,7 +89,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         }
     }
 
-    /** The class file keeps the annotation, and the checks at startup read it there. */
+    /** Replaces a method's {@code @Replicated} in the container's model only. Startup checks read the class file. */
     private static void hideStereotype(MethodConfig method) {
         if (method.info().hasAnnotation(Replicated.class)) {
             method.removeAnnotation(annotation -> annotation.name().equals(Replicated.class.getName()));
@@ -97,7 +97,7 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         }
     }
 
-    /** Quarkus removes a bean that nothing injects, unless it has a name. */
+    /** Names a bean and its producers, because Quarkus removes an unnamed bean that nothing injects. */
     private static void keep(ClassConfig config) {
         String name = "muster$" + config.info().name().replace('.', '$');
         if (!config.info().hasAnnotation(Named.class)
@@ -118,7 +118,10 @@ public class MusterBuildExtension implements BuildCompatibleExtension {
         }
     }
 
-    /** The application scope may begin before the configuration is complete, so the node starts later. */
+    /**
+     * Makes an observer of {@code @Initialized} observe {@code @NodeStarted} instead. The application scope may begin
+     * before the configuration is complete, so the node starts later.
+     */
     private static void deferStart(MethodConfig method) {
         for (ParameterConfig parameter : method.parameters()) {
             if (parameter.info().hasAnnotation(Initialized.class)) {

@@ -45,7 +45,7 @@ final class ReflectedTargets implements InjectionTargets {
         return new Injector<>(type);
     }
 
-    /** The container has validated the same injection points on the facade. */
+    /** Does nothing, because the container has validated the same injection points on the facade. */
     @Override
     public void validate(InjectionPoint point) {}
 
@@ -79,7 +79,7 @@ final class ReflectedTargets implements InjectionTargets {
                     .toList();
         }
 
-        /** Returns the methods with an annotation that no subclass overrides, those of superclasses first. */
+        /** Returns the methods that have an annotation and are not overridden, superclass methods first. */
         private List<AnnotatedMethod<? super T>> methods(Class<? extends Annotation> annotation) {
             List<Method> visible = ClassMembers.methods(type.getJavaClass());
             return type.getMethods().stream()

@@ -16,11 +16,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The services, as the bean code sees them. The bean code imports neither them nor their bindings. Both front ends use
- * this interface, so it has no type that only one kind of container knows.
+ * Connects the CDI extensions to Muster's services, so that the code for replicated beans imports neither the services
+ * nor their CDI bindings. The portable and the build compatible extension both use this interface, so it uses only
+ * types that CDI Full and CDI Lite share.
  */
 public interface Addon {
-    /** Returns a new instance for one application. It finds the class by name, so that no import is needed. */
+    /** Returns a new instance for one application. The implementation is loaded by name to avoid importing it. */
     static Addon create() {
         try {
             return Class.forName("io.muster.cdi.service.addon.ServiceAddon")
@@ -32,16 +33,19 @@ public interface Addon {
         }
     }
 
-    /** Returns the classes that a front end must add as beans or interceptors. One of them is the {@link Health}. */
+    /** Returns the classes that the extension must add as beans or interceptors. One implements {@link Health}. */
     List<Class<?>> beans();
 
-    /** Returns the interceptor binding that a front end adds to each method that {@link #intercepts} accepts. */
+    /** Returns the interceptor binding that the extension adds to each method that {@link #intercepts} accepts. */
     Annotation interceptorBinding();
 
     /** Returns whether a method of the application needs the {@link #interceptorBinding}. Any thread may call this. */
     boolean intercepts(Method method);
 
-    /** Returns the class of a name if its injection points get a {@link Named} bean. It loads no application class. */
+    /**
+     * Returns the class called {@code className} if injection points of that type get a {@link Named} bean, or else
+     * empty. It loads no application class.
+     */
     Optional<Class<?>> namedType(String className);
 
     /** Checks the bytecode of the enabled bean classes. The container resolves their injection points. */
@@ -57,10 +61,10 @@ public interface Addon {
 
     /** The services of one application, and their life cycle. */
     interface Deployed {
-        /** Returns the beans that a front end must add. */
+        /** Returns the named beans that the extension must add. */
         List<Named> namedBeans();
 
-        /** Returns the application's groups followed by those of the services, so the first is the application's. */
+        /** Returns the given groups of the application, followed by the groups of the services. */
         Map<String, CommandHandler> after(Map<String, CommandHandler> groups);
 
         /** Makes the services available to the application, once the node runs. After a failure, call {@link #stop}. */
@@ -84,7 +88,7 @@ public interface Addon {
         /** Returns why a service keeps this node unready, or empty. */
         Optional<String> unready();
 
-        /** Returns the findings that leave the node ready, by their key in the data of the check. */
+        /** Returns the findings that do not affect readiness, by their key in the health check's data. */
         Map<String, Optional<String>> notes();
     }
 

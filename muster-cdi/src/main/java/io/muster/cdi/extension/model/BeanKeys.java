@@ -47,7 +47,7 @@ public final class BeanKeys {
             return new Source(names, value);
         }
 
-        /** Reports keys of beans that do not exist. */
+        /** Reports configuration keys that name a bean that does not exist. */
         public void checkBeans(Collection<String> beans, Problems problems) {
             for (String key : names) {
                 boolean known = beans.stream().anyMatch(bean -> key.startsWith(ConfigKeys.BEAN_PREFIX + bean + "."));
@@ -67,7 +67,7 @@ public final class BeanKeys {
         this.problems = problems;
     }
 
-    /** Deadline of a method. */
+    /** Returns the timeout that is configured for a method. */
     public Optional<Duration> timeout(String method) {
         return value(method, "timeout", BeanKeys::positive);
     }
@@ -86,7 +86,7 @@ public final class BeanKeys {
         return duration;
     }
 
-    /** Level of a read. */
+    /** Returns the consistency level that is configured for a read. */
     public Optional<Consistency> level(String method) {
         return value(method, "consistency", text -> {
             try {

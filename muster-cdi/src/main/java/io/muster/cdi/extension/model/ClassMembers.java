@@ -44,7 +44,10 @@ public final class ClassMembers {
         return List.copyOf(methods.values());
     }
 
-    /** A library's bean may name classes that are absent; it then uses no service. */
+    /**
+     * Returns the supplied members, or none if they refer to absent classes. That can happen in a library's bean, which
+     * then counts as using no service.
+     */
     public static <T> List<T> declared(Supplier<T[]> members) {
         try {
             return List.of(members.get());

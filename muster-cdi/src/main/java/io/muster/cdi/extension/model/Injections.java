@@ -36,8 +36,8 @@ public final class Injections {
     }
 
     /**
-     * Returns the bean that a point receives. A lookup may have several, and the code can use each of them. An illegal
-     * type has none; the container reports that point itself.
+     * Returns the bean that an injection point resolves to. If several match, as they may for a lookup, returns all of
+     * them. Returns none for an illegal type, which the container reports itself.
      */
     public static List<Bean<?>> beans(BeanContainer container, Type type, Collection<Annotation> qualifiers) {
         Set<Bean<?>> candidates = Set.of();

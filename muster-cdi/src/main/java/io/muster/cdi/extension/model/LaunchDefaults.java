@@ -15,7 +15,7 @@ import org.eclipse.microprofile.config.Config;
 public final class LaunchDefaults {
     private static final String PRESET = ClusterKeys.PRESET.name();
 
-    /** With one of these, a node has peers or expects them. */
+    /** Matches the configuration keys that show that a node has or expects peers. */
     private static final Pattern TOPOLOGY =
             Pattern.compile("(?i)muster[._](peers|role|node[._]advertise|(discovery|bootstrap)[._].*)");
 
@@ -48,7 +48,7 @@ public final class LaunchDefaults {
             defaults.put(StorageKeys.DATA_DIR.name(), "./data/muster-test");
         }
         if (development) {
-            // A request waits for the live reload, which waits for the running activities.
+            // Shorten the grace period: a request waits for the live reload, which waits for running activities.
             defaults.put("muster.shutdown.grace", "1s");
         }
         return defaults;

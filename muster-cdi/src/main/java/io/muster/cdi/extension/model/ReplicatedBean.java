@@ -63,7 +63,7 @@ public final class ReplicatedBean<T> {
         return type.getJavaClass();
     }
 
-    /** Stable name in its group. */
+    /** Returns the bean's stable name within its group. */
     public String name() {
         return name;
     }
@@ -97,7 +97,7 @@ public final class ReplicatedBean<T> {
         return methods.values();
     }
 
-    /** The method behind a call; null if it is not one that is routed. */
+    /** Returns the model of a called method, or null if the method is not routed. */
     public @Nullable BeanMethod method(Method method) {
         BeanMethod known = called.get(method);
         if (known == null) {

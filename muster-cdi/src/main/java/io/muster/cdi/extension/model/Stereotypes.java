@@ -34,7 +34,7 @@ public final class Stereotypes {
                 : List.copyOf(declared);
     }
 
-    /** An interface or abstract class only passes its methods on. */
+    /** Returns whether a class can be a bean. An interface or abstract class only passes its methods on. */
     private static boolean mayBeBean(Class<?> type) {
         return !Modifier.isAbstract(type.getModifiers()) && !type.isAnonymousClass();
     }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /** Finds the annotations that mark a method as a write: {@link Write} and {@link Replicated}. */
 public final class WriteAnnotations {
-    /** Cached, because discovery asks about every class and the code checks about every call. */
+    /** Caches the answer, because discovery asks for every class and the bytecode checks ask for every call. */
     private static final ClassValue<Boolean> HAS_REPLICATED_METHOD = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code of the replicated beans of one group: what they reach through references, through beans that implement a
- * type and through the producers of a type, and the application around them. Thread-safe.
+ * The code that the replicated beans of one group depend on. It comprises the classes that they reach through
+ * references, implementing beans and producers, and the application that contains them. Thread-safe.
  */
 public final class BeanCode {
 
@@ -56,7 +56,7 @@ public final class BeanCode {
 
     private void addProducer(Type type, Class<?> owner) {
         Type raw = type instanceof ParameterizedType generic ? generic.getRawType() : type;
-        // The runtime's producers of JDK types, such as those of configuration values, reach most of the runtime.
+        // Skip the runtime's producers of JDK types, such as configuration values: they reach most of the runtime.
         if (raw instanceof Class<?> produced
                 && !produced.isAssignableFrom(owner)
                 && (produced.getClassLoader() != null || isOfApplication(owner))) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * the list, because no command before it is applied again.
  */
 final class BeanGroupState {
-    /** The version of the state's encoding. The oldest encoding has the log time in its place. */
+    /** The version of the state's encoding. The oldest encoding begins with the log time instead of a version. */
     private static final int FORM = 2;
     /** The marker before the list of commands. It cannot be the name of a bean. */
     private static final String COMMANDS = "";
@@ -115,7 +115,7 @@ final class BeanGroupState {
                     + ". Deploy the version that wrote it");
         }
         lastTime = Instant.ofEpochMilli(empty ? 0 : in.integer());
-        // a bean that did not exist then begins empty
+        // Reset all beans, so that a bean that the snapshot lacks starts empty.
         states.values().forEach(BeanState::reset);
         beans.forEach(plain::resetCaches);
         applied.clear();
@@ -169,7 +169,10 @@ final class BeanGroupState {
         }
     }
 
-    /** Returns the fields of each bean that has no {@code @Restore} method, which could change a copy of them. */
+    /**
+     * Returns each bean's fields by bean name. A bean with a {@code @Restore} method is omitted, because that method
+     * could change a copy of the fields.
+     */
     SortedMap<String, LiveState> plainStates() {
         SortedMap<String, LiveState> plainOnes = new TreeMap<>();
         beans.stream()
@@ -208,7 +211,7 @@ final class BeanGroupState {
         return sum * 0x9e3779b97f4a7c15L + ofBean;
     }
 
-    /** Returns what computes the digest on another thread. */
+    /** Returns a supplier that computes the digest of the current state, and may run on another thread. */
     LongSupplier freezeDigest() {
         List<LongSupplier> frozen = beans.stream()
                 .map(bean -> bean.state().freezeDigest(plain.of(bean)))

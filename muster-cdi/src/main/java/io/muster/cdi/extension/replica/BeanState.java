@@ -33,7 +33,7 @@ final class BeanState {
     private final LiveState fields;
     private final @Nullable SnapshotMethods own;
     private final Parts parts;
-    /** The parts of the bean as its constructor made it. */
+    /** What the bean's {@code @Snapshot} method wrote for the newly constructed bean. */
     private final byte[] blank;
 
     private BeanState(ReplicatedBean<?> bean, Object instance) {
@@ -75,7 +75,7 @@ final class BeanState {
         save(out);
     }
 
-    /** Replaces a state that has been {@link #reset}. */
+    /** Reads the bean's state from {@code in}. Call {@link #reset} first. */
     void read(Unpacker in) {
         long form = in.integer();
         if (form != BY_FIELD && form != WITH_PARTS) {

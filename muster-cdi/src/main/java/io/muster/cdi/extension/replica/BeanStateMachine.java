@@ -69,7 +69,7 @@ public final class BeanStateMachine
     private final Code code;
     private final ApplicationBuild build;
 
-    /** What the active release offers while this node is on standby, or null. */
+    /** The outline of the active release's code while this node is on standby, or null. */
     private volatile @Nullable CodeOutline active;
 
     // The command that was last checked for unknown parts, and its decoded form, which saves decoding it again.
@@ -139,7 +139,7 @@ public final class BeanStateMachine
             BatchHook hook = Objects.requireNonNull(bean.batchHook());
             Object[] arguments = hook.takesRange() ? new Object[] {first, last, term} : new Object[0];
             try {
-                // The scope of a read, in which the router rejects writes.
+                // Run the hook in the scope of a read, so that the router rejects writes.
                 new ReplicaScope(node, bean.group(), null, state.lastTime())
                         .run(() -> hook.invoker().invoke(plain.of(bean), arguments));
             } catch (Throwable e) {
@@ -178,11 +178,11 @@ public final class BeanStateMachine
     private byte[] failure(WriteMethod method, Exception exception, ApplyContext context) {
         ZonedTimes.rethrowIfZoneIsUnknown(exception);
         if (!events.isReplayed(context.index(), context.term())) {
-            // Earlier versions have answered with such an exception, so a stored entry must keep that result.
+            // Only for new entries: earlier versions returned such an error as the result, and a replay must match.
             ResultCodec.rethrowLocalError(exception);
         }
         byte[] outcome = ResultCodec.failure(method, exception);
-        // A failure of Muster inside a write says nothing about the outcome of that write.
+        // Keep no copy of Muster's own exceptions: they say nothing about the outcome of the enclosing write.
         if (!(exception instanceof MusterException || exception instanceof NotEncodableException)
                 && method.failures().loses(exception.getClass().getName())) {
             thrown.add(context.index(), outcome, exception);
@@ -190,7 +190,10 @@ public final class BeanStateMachine
         return outcome;
     }
 
-    /** Returns the exception that an outcome holds incompletely, or null if this replica has no copy. Thread-safe. */
+    /**
+     * Removes and returns this replica's full copy of an exception that {@code outcome} encodes only in part, or
+     * returns null if there is no copy. Thread-safe.
+     */
     public @Nullable Throwable takeException(WriteMethod method, long index, byte[] outcome) {
         Throwable copy = thrown.take(index, outcome);
         if (copy != null) {

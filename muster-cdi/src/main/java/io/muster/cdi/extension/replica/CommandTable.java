@@ -34,7 +34,8 @@ public final class CommandTable {
     private final Set<String> dropped = new HashSet<>();
     private final String group;
 
-    // A hint that any thread may replace. Commands often repeat, and comparing bytes is cheaper than decoding names.
+    // The most recently decoded command, a hint that any thread may replace. Commands often repeat, and comparing bytes
+    // is cheaper than decoding names.
     private @Nullable Command recent;
 
     private record Key(String bean, String id) {
@@ -64,7 +65,7 @@ public final class CommandTable {
     public CommandTable(String group, Collection<ReplicatedBean<?>> beans) {
         this.group = group;
         for (ReplicatedBean<?> bean : beans) {
-            // The id of a write cannot be told from the name of a field, and the name of a field matches no command.
+            // @Dropped does not distinguish write ids from field names. Add both: a field name matches no command.
             bean.state().dropped().forEach(id -> dropped.add(new Key(bean.name(), id).toString()));
             for (BeanMethod method : bean.methods()) {
                 if (method instanceof WriteMethod write) {
@@ -102,9 +103,9 @@ public final class CommandTable {
     /**
      * Decodes a command.
      *
-     * @throws CommandRejectedException if no build can have written them
+     * @throws CommandRejectedException if no build can have written these bytes
      * @throws IllegalStateException if this build does not know the command, or cannot read it: a replica must not
-     * guess
+     *     guess
      */
     Call decode(byte[] bytes, long index) {
         Command command = recent;
@@ -173,12 +174,12 @@ public final class CommandTable {
                 CommandRejectedException.Reason.NOT_ENCODABLE, String.valueOf(e.getMessage()), null);
     }
 
-    /** Numbers of all commands that this build can apply, also of those that it knows by an older id only. */
+    /** Returns the numbers of all commands that this build can apply, including those of former ids. */
     Set<Integer> numbers() {
         return commands.values().stream().map(Command::number).collect(Collectors.toSet());
     }
 
-    /** The name of a command, known or not: that of its bean, a dot, and the id that it has in the log. */
+    /** Returns the name of an encoded command as {@code bean.id}, even if this build does not know the command. */
     static String name(byte[] command) {
         return key(new Unpacker(command)).toString();
     }
@@ -190,7 +191,7 @@ public final class CommandTable {
         return (int) sum.getValue();
     }
 
-    /** Returns whether {@link io.muster.Dropped} on its bean names a command. */
+    /** Returns whether a command is listed in the {@link io.muster.Dropped} annotation of its bean. */
     boolean isDropped(String name) {
         return dropped.contains(name);
     }

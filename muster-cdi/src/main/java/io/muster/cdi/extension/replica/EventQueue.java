@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A thread exists only while events wait.
  */
 public final class EventQueue {
-    /** If this many events wait, the next batch is dropped with them. */
+    /** The limit of waiting events. Once it is reached, the next batch is dropped along with all waiting events. */
     static final int WAITING_MAX = 10_000;
 
     private static final Logger LOG = System.getLogger("io.muster.cdi");
@@ -52,8 +52,9 @@ public final class EventQueue {
     }
 
     /**
-     * Records the end of the stored log. A node applies only stored entries, so an earlier process cannot have
-     * delivered anything beyond it. The term exempts new entries that replace an uncommitted end of that log.
+     * Records the last entry of the stored log at startup. A node applies only stored entries, so an earlier process
+     * cannot have delivered later events. The term distinguishes new entries that replace uncommitted ones at the end
+     * of that log.
      */
     void opened(long lastIndex, long lastTerm) {
         storedIndex = lastIndex;
@@ -68,7 +69,7 @@ public final class EventQueue {
     /** Adds an event to the current batch, unless its entry is being replayed. */
     void add(long index, long term, Object event) {
         if (index <= flushed) {
-            // The repair of a diverged replica applies entries again.
+            // The event was handled before: the repair of a diverged replica applies entries again.
             return;
         }
         if (!isReplayed(index, term)) {
@@ -78,7 +79,10 @@ public final class EventQueue {
         }
     }
 
-    /** Records that a standby has passed the entries up to an index, and reports missed events if asked to. */
+    /**
+     * Records that a standby has skipped the entries up to {@code index}. If {@code reports} is true, observers are
+     * told that they missed events.
+     */
     void passed(long index, boolean reports) {
         if (reports && reportsMissed) {
             batch.add(missed);
@@ -149,7 +153,7 @@ public final class EventQueue {
             host.start("muster-bean-events", this::deliver);
             delivering = true;
         } catch (OutOfMemoryError e) {
-            // The thread limit must not halt the applier. The next batch tries again.
+            // A failure to start a thread must not halt the applier. The next batch tries again.
             LOG.log(
                     Level.WARNING,
                     NodeCodes.RESOURCE_EXHAUSTED + " cannot start thread muster-bean-events: " + e.getMessage());

@@ -44,7 +44,7 @@ final class InjectionCheck {
                 && (generic.getRawType() == Instance.class || generic.getRawType() == Provider.class);
         Type type = later ? ((ParameterizedType) point.getType()).getActualTypeArguments()[0] : point.getType();
         List<Bean<?>> beans = Injections.beans(container, type, point.getQualifiers());
-        // For an Instance of several beans or of a type variable, the application chooses at run time.
+        // Skip an Instance of several beans or of a type variable: the application chooses the bean at run time.
         ReplicatedBean<?> other = beans.size() == 1 ? all.get(beans.getFirst().getBeanClass()) : null;
         if (other == null || (!later && point.getMember() instanceof Constructor)) {
             return;
@@ -82,7 +82,7 @@ final class InjectionCheck {
         }
     }
 
-    /** Reports a property that only an initializer method receives. Returns whether the point is one. */
+    /** Reports an initializer parameter that is a property the container cannot supply. Returns whether it did. */
     boolean refuseProperty(AnnotatedParameter<?> point) {
         boolean refused = ConfigPropertyValues.isUnsatisfied(point, container);
         if (refused) {

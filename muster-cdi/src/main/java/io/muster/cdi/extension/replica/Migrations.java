@@ -11,10 +11,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The highest migration that each bean of a group has had, which is part of the group's state. */
+/**
+ * Runs the migrations of a group's beans, and keeps each bean's highest applied migration number as part of the group's
+ * state.
+ */
 final class Migrations {
 
-    /** The marker before the numbers in a snapshot, which has none unless a migration has run. */
+    /** Precedes the migration numbers in a snapshot. Both are omitted if no migration has run. */
     static final String MARKER = "@Migrate";
 
     private record Step(ReplicatedBean<?> bean, Migration migration) {}
@@ -52,8 +55,8 @@ final class Migrations {
     }
 
     /**
-     * Runs the migrations that the loaded state has not had. Reports to {@link Losses} those that it has had and this
-     * build lacks, and forgets them, so that they run again with a later build.
+     * Runs the migrations that have not been applied to the loaded state. Applied migrations that this build lacks are
+     * reported to {@link Losses} and forgotten, so that a later build runs them again.
      */
     void run(ApplyContext context) {
         List<Step> due = beans.stream()

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 final class MutableTypes {
     /** The application's mutable classes in the state. */
     private final Set<Class<?>> classes = new HashSet<>();
-    /** The mutable types of the platform in the state. A collection or map is known by its type arguments. */
+    /** The mutable JDK types in the state. A collection or map is represented by its type arguments. */
     private final Set<Object> containers = new HashSet<>();
-    /** The mutable types of the platform that the methods of the bean take or return. */
+    /** The mutable JDK types that the bean's methods take or return. */
     private final Set<Object> passed = new HashSet<>();
 
     MutableTypes(ReplicatedBean<?> bean) {
@@ -47,7 +47,10 @@ final class MutableTypes {
         }
     }
 
-    /** Many unrelated beans have a list of strings, so a type of the platform counts only if a method passes it. */
+    /**
+     * Returns whether two beans may hold the same mutable object. A JDK type counts only if a method takes or returns
+     * it, because many unrelated beans have, for example, a list of strings.
+     */
     boolean mayShareWith(MutableTypes other) {
         return classes.stream().anyMatch(other.classes::contains)
                 || containers.stream()

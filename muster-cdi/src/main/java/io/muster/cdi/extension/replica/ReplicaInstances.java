@@ -96,7 +96,7 @@ public final class ReplicaInstances {
         }
         UninterceptedType<T> view = new UninterceptedType<>(bean.type(), container, all.keySet());
         Set<Class<?>> neighbours = new LinkedHashSet<>(view.constructorNeighbours());
-        // Validation has refused cycles.
+        // The recursion ends, because validation has rejected cycles of constructor injection.
         neighbours.forEach(type -> make(Objects.requireNonNull(all.get(type)), container, targets, all));
         InjectionTarget<T> target = targets.of(view);
         CreationalContext<T> context = container.createCreationalContext(null);
@@ -186,7 +186,7 @@ public final class ReplicaInstances {
         }
     }
 
-    /** Returns whether the constructor of a bean needs an instance of another, directly or through further ones. */
+    /** Returns whether the constructor of {@code bean} needs {@code other}, directly or transitively. */
     private static boolean needs(
             ReplicatedBean<?> bean,
             ReplicatedBean<?> other,
@@ -206,7 +206,10 @@ public final class ReplicaInstances {
         made.values().forEach(Made::ready);
     }
 
-    /** Records the first values of the cache fields, and the buffers of hooks. Call it after {@link #inject()}. */
+    /**
+     * Records the initial values of the cache fields, and the buffers that batch hooks have in other classes. Call it
+     * after {@link #inject()}.
+     */
     public void recordLocalState(LocalState local) {
         outsideBuffers.putAll(local.outsideBuffers());
         byClass.forEach((type, instance) -> caches.put(
@@ -216,7 +219,7 @@ public final class ReplicaInstances {
                         .toList()));
     }
 
-    /** Gives the cache fields of a bean their first values again. */
+    /** Resets the cache fields of a bean to their initial values. */
     void resetCaches(ReplicatedBean<?> bean) {
         caches.getOrDefault(bean.javaClass(), List.of()).forEach(CacheField::reset);
     }
@@ -252,7 +255,7 @@ public final class ReplicaInstances {
         return byClass.get(facade.getClass().getSuperclass());
     }
 
-    /** The bean that an object is the plain instance of; null if it is none. */
+    /** Returns the bean whose replica instance is {@code instance}, or null if there is none. */
     public @Nullable ReplicatedBean<?> beanOf(Object instance) {
         return byInstance.get(instance);
     }

@@ -37,7 +37,7 @@ public record ReplicaScope(
         try {
             return body.run();
         } finally {
-            // Removing the entry instead would allocate a new one for each command.
+            // Set, not remove: after a removal, each command would allocate a new ThreadLocal entry.
             CURRENT.set(outer);
         }
     }

@@ -15,7 +15,10 @@ final class RestFailures {
     private static final String BASE = PACKAGE + "WebApplicationException";
     private static final String RESPONSE = PACKAGE + "core.Response";
 
-    /** The standard classes. A status that follows from the class is not stored, as in earlier releases. */
+    /**
+     * The standard exception classes and the status that each implies. An implied status is not stored, as in earlier
+     * releases.
+     */
     private static final Map<String, Integer> STANDARD = Map.ofEntries(
             Map.entry(PACKAGE + "BadRequestException", 400),
             Map.entry(PACKAGE + "NotAuthorizedException", 401),
@@ -73,7 +76,7 @@ final class RestFailures {
                         .findAny()
                         .orElse(BASE);
         Throwable created = instantiate(standard, message, status);
-        // NotAllowedException may insist on a header
+        // Fall back to the base class, because NotAllowedException may require a header.
         return created == null ? instantiate(BASE, message, status) : created;
     }
 

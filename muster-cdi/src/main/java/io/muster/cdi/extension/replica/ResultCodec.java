@@ -52,7 +52,7 @@ public final class ResultCodec {
         return value(method, returned, thrown -> failure(method, thrown));
     }
 
-    /** Does the same, with another encoder for the exception of a failed stage. */
+    /** Encodes a return value, and uses {@code failed} to encode the exception of a failed stage. */
     static byte[] value(BeanMethod method, @Nullable Object returned, Function<Exception, byte[]> failed) {
         Object value = returned;
         if (returned instanceof CompletionStage<?> stage && method.invoker().isAsync()) {
@@ -75,12 +75,12 @@ public final class ResultCodec {
             }
             return codec == null ? new byte[] {VALUE} : codec.encodeTagged(VALUE, value);
         } catch (NotEncodableException e) {
-            // The same value is there on every replica, so this refusal is a result like any other.
+            // Every replica fails to encode the same value, so this failure is an ordinary result.
             return failure(method, e);
         }
     }
 
-    /** Throws the error that a stage has caught, if it is of a kind that other replicas may not have had. */
+    /** Rethrows a JVM or linkage error that a stage has wrapped, because other replicas may not have had it. */
     static void rethrowLocalError(Exception thrown) {
         if (thrown instanceof CompletionException
                 && thrown.getCause() instanceof Error error

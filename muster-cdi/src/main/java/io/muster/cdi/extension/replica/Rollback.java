@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** The encoded state of the beans that one {@code @Write(rollback = true)} concerns. Confined to the applier. */
+/** Saves and restores the beans that one {@code @Write(rollback = true)} affects. Confined to the applier. */
 final class Rollback {
     private final ReplicaInstances instances;
     private final Map<String, BeanState> states;
@@ -34,7 +34,8 @@ final class Rollback {
         try {
             save(scopes.withHolders(bean));
         } catch (RuntimeException e) {
-            // Earlier releases ran the write even if another bean could not be saved, so a stored entry must still run.
+            // Save only the beans that the write can change. Earlier releases ran the write even if another bean could
+            // not be saved, so a stored entry must still run.
             save(scopes.changedBy(bean));
         }
     }

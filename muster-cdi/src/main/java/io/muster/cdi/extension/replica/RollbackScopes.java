@@ -30,7 +30,7 @@ final class RollbackScopes {
         this.injected = injected;
     }
 
-    /** Returns a bean and those that it injects, directly or through further ones. */
+    /** Returns a bean and all beans that it injects, directly or transitively. */
     Set<ReplicatedBean<?>> changedBy(ReplicatedBean<?> bean) {
         Set<ReplicatedBean<?>> scope = new LinkedHashSet<>(List.of(bean));
         grow(scope, other -> scope.stream().anyMatch(member -> injects(member, other)));
@@ -44,7 +44,7 @@ final class RollbackScopes {
 
     private Set<ReplicatedBean<?>> find(ReplicatedBean<?> bean) {
         Set<ReplicatedBean<?>> scope = changedBy(bean);
-        // An object can also pass through a third bean that injects both holders.
+        // Two beans can also share an object through a third bean that injects both.
         Set<ReplicatedBean<?>> connected = new LinkedHashSet<>(scope);
         grow(connected, other -> connected.stream()
                 .anyMatch(member -> injects(member, other) || injects(other, member)));
@@ -52,7 +52,7 @@ final class RollbackScopes {
         return scope;
     }
 
-    /** Adds the beans that belong to a set, until no further one does. */
+    /** Adds the beans that satisfy {@code belongs} to a set, and repeats until the set stops growing. */
     private void grow(Set<ReplicatedBean<?>> set, Predicate<ReplicatedBean<?>> belongs) {
         boolean grown = true;
         while (grown) {

@@ -14,10 +14,11 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of the latest exceptions that writes have thrown on this replica and that their results do not hold whole.
+ * Keeps copies of the latest exceptions that writes threw on this replica and that the encoded results contain only in
+ * part.
  *
- * <p>All Muster releases must encode the result of a write to the same bytes, so it cannot gain fields or classes. A
- * caller takes the copy from its own node instead. The applier adds copies, and any thread may take them.
+ * <p>All Muster releases must encode the result of a write to the same bytes, so the encoding cannot gain fields or
+ * classes. A caller takes the copy from its own node instead. The applier adds copies, and any thread may take them.
  */
 final class ThrownExceptions {
     private static final int COPIES_MAX = 1_024;
@@ -37,7 +38,7 @@ final class ThrownExceptions {
         try {
             copy = copy(thrown);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError | StackOverflowError e) {
-            // The caller gets what the result holds.
+            // Without a copy, the caller gets the exception as the result encodes it.
             return;
         }
         synchronized (copies) {
@@ -88,7 +89,10 @@ final class ThrownExceptions {
         return copy;
     }
 
-    /** A value may be part of the state. One that no codec can copy is shared, as in the exception of a read. */
+    /**
+     * Copies the value of an exception's field, because it may be part of the state. A value that no codec can copy is
+     * shared, as it is in an exception from a read.
+     */
     private @Nullable Object detached(Field field, @Nullable Object value) {
         Optional<TypeCodec<Object>> codec = fields.computeIfAbsent(
                 field,

@@ -76,7 +76,10 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
                 .collect(Collectors.toSet());
     }
 
-    /** A stereotype may carry bindings, and a plain instance needs none. */
+    /**
+     * Returns whether an annotation affects interception. Stereotypes count, because they may carry bindings and a
+     * replica instance needs none.
+     */
     private static boolean intercepts(Class<? extends Annotation> type, BeanManager container) {
         return type == Interceptors.class
                 || type == ExcludeClassInterceptors.class
@@ -84,7 +87,7 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
                 || container.isStereotype(type);
     }
 
-    /** The fields for other replicated beans, and the classes of those. */
+    /** Returns the fields that inject other replicated beans, each with the class of that bean. */
     Map<Field, Class<?>> neighbours() {
         return neighbours;
     }
@@ -113,7 +116,10 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
                 .toList();
     }
 
-    /** The container validates the parameters of a constructor, so a property appears as a built-in bean. */
+    /**
+     * Returns a view of a constructor in which each property that the container cannot supply appears as a {@code
+     * BeanManager} parameter, so that it passes the container's validation.
+     */
     private AnnotatedConstructor<T> withoutProperties(AnnotatedConstructor<T> constructor) {
         Map<String, Object> builtIn = Map.of(
                 "getBaseType",
@@ -154,7 +160,7 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
         return bound ? new Bare<>(method, withoutInterceptors(method, container)) : method;
     }
 
-    /** The replicated class whose facade the container would inject here; null for everything else. */
+    /** Returns the replicated class that an injection point resolves to, or null if there is none. */
     @Nullable
     Class<?> replicatedTarget(Annotated point) {
         Annotation[] qualifiers = point.getAnnotations().stream()

@@ -94,7 +94,7 @@ public final class CallRouter {
         };
     }
 
-    /** A call through a facade from inside an apply or a read, for example by way of a bean that is not replicated. */
+    /** Checks a call made through a facade inside a write or read, for example via a bean that is not replicated. */
     private static void checkInside(ReplicaScope scope, ReplicatedBean<?> bean, BeanMethod method) {
         if (!scope.group().equals(bean.group())) {
             throw new IllegalStateException(
@@ -150,7 +150,10 @@ public final class CallRouter {
         return open(bean, method, attempt, result, outcome);
     }
 
-    /** Returns what a write returns while it is recorded. Interceptors may need a stage, and callers unbox. */
+    /**
+     * Returns the dummy result of a write that a {@code Bulk} records. It is not always null, because interceptors may
+     * need a stage and callers unbox primitives.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // It is the result of the call.
     private static @Nullable Object placeholder(Class<?> type, WriteMethod method) {
         if (method.invoker().isAsync()) {
@@ -185,7 +188,7 @@ public final class CallRouter {
         }
     }
 
-    /** Returns or throws a result. {@code outcome} is a copy of its bytes. */
+    /** Returns the value of a write's result, or throws its exception. {@code outcome} is a copy of its bytes. */
     private @Nullable Object open(
             ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt, CommandResult result, byte[] outcome)
             throws Exception {
@@ -210,8 +213,8 @@ public final class CallRouter {
     }
 
     /**
-     * Returns a future of a result that waits, for a short time, until this node has a copy of an exception that the
-     * result holds incompletely.
+     * Returns a future of {@code result}. If the result encodes an exception only in part, the future first waits
+     * briefly until this node has applied the write and so has a full copy.
      */
     private static CompletableFuture<CommandResult> whenCopied(Group group, WriteMethod method, CommandResult result) {
         return ResultCodec.isIncomplete(method, result.bytes())
@@ -225,7 +228,7 @@ public final class CallRouter {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | MusterException e) {
-            // The write has its result, so the caller gets what that holds.
+            // The write has a result anyway, so the caller gets the exception as that result encodes it.
             return;
         }
     }
@@ -343,7 +346,8 @@ public final class CallRouter {
 
         @Override
         public boolean needsCaller(Answer result) {
-            // The other node lacks the caller's request, and a transferred exception lacks its cause and HTTP entity.
+            // Repeat a failed read on the caller's node: the other node lacks the caller's request, and a transferred
+            // exception lacks its cause and HTTP entity.
             return result.thrown() != null;
         }
 

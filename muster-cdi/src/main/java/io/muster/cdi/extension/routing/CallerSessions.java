@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * outside requests share one session.
  */
 public final class CallerSessions implements ClientSession, RequestSession {
-    /** Lives in the request context without being a bean. */
+    /** Stores a session in the request context without being a bean. */
     private static final class OfRequest implements Contextual<Supplier<ClientSession>> {
         @Override
         public Supplier<ClientSession> create(CreationalContext<Supplier<ClientSession>> context) {
@@ -88,13 +88,13 @@ public final class CallerSessions implements ClientSession, RequestSession {
         try {
             running = node.get();
         } catch (NotReadyException later) {
-            // A later read reports the failure. A request without reads is not affected by the position.
+            // Skip the check. A later read reports the failure, and a request without reads does not use the tokens.
             return;
         }
         for (SessionToken token : resumed.tokens()) {
-            // An unknown group may run on members with a newer version, so its position is kept unchecked.
+            // Keep the token of an unknown group unchecked: the group may run on members with a newer version.
             if (running.groups().contains(token.group())) {
-                // This throws if the position belongs to another cluster.
+                // This throws if the token belongs to another cluster.
                 running.group(token.group()).in(resumed);
             }
         }

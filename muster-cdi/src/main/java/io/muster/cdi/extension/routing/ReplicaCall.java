@@ -7,7 +7,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A call of a facade that is a subclass instance, redirected so that it proceeds to the replica instance. */
+/** A call of a facade that the container created as a subclass, redirected to the replica instance. */
 record ReplicaCall(InvocationContext call, Object replica) implements InvocationContext {
     @Override
     public Object getTarget() {

@@ -30,7 +30,7 @@ public final class WriteInvocation {
     private volatile @Nullable CommandResult returned;
     /** Whether an attempt may have reached the log. No later failure is then definite. */
     private volatile boolean ambiguous;
-    /** Whether this write holds the key and the id of the options block. */
+    /** Whether this write has claimed the idempotency key and the command id of the options block. */
     private volatile boolean holds;
     /** Whether an attempt is in progress. */
     private volatile boolean open;
@@ -79,7 +79,10 @@ public final class WriteInvocation {
         open = true;
     }
 
-    /** Returns the exception for an invocation that failed before it was routed. A read has no earlier effect. */
+    /**
+     * Returns the exception to throw for a call that failed before it was routed. For a write it accounts for earlier
+     * attempts; a read has no effects, so its failure is unchanged.
+     */
     public static MusterException notReached(InvocationContext call, CallerContext caller, MusterException failure) {
         if (call.getContextData().get(NAME) instanceof WriteInvocation earlier) {
             earlier.begin();
@@ -104,7 +107,7 @@ public final class WriteInvocation {
     /**
      * Returns the options of the next attempt, which reuses the id of an attempt without a result.
      *
-     * @throws IllegalStateException if another write holds the key and the id of the block
+     * @throws IllegalStateException if another write has claimed the block's idempotency key and command id
      */
     WriteOptions options(Group group, boolean forward) {
         if (block != null && !holds) {
@@ -127,7 +130,10 @@ public final class WriteInvocation {
         open = false;
     }
 
-    /** Returns that result, or null. It is kept here, because replicas soon drop acknowledged results. */
+    /**
+     * Returns the result that {@code returnedUnderTimeout} recorded, or null. This object keeps it, because replicas
+     * soon drop acknowledged results.
+     */
     @Nullable
     CommandResult returned() {
         return returned;
@@ -146,7 +152,7 @@ public final class WriteInvocation {
      * @return the failure, or one with an unknown outcome if an earlier attempt may have been applied
      */
     MusterException failed(MusterException failure) {
-        // the node gives a call another id if its session has expired before it was sent
+        // Adopt the id that was used: the node assigns a new one if the session expired before the call was sent.
         failure.commandId().ifPresent(used -> id = used);
         if (block != null && holds) {
             holds = false;

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The classes whose code {@link DataFlow} interprets for one bean, and the methods that calls run in them. */
 record ApplicationClasses(Class<?> bean, CodeWalk files) {
-    /** Returns the classes that a receiver may have. Enum constants are left out: callers often use just one. */
+    /**
+     * Returns the classes that a receiver of this type may have. Enum constants are not expanded, because callers often
+     * use just one.
+     */
     List<Class<?>> variants(Class<?> type) {
         if (!type.isSealed() || type.isEnum() || !contains(type)) {
             return List.of(type);
@@ -49,7 +52,10 @@ record ApplicationClasses(Class<?> bean, CodeWalk files) {
         return found;
     }
 
-    /** The application is the bean's superclasses and the packages under the bean's root, such as {@code com.acme}. */
+    /**
+     * Returns whether a class belongs to the application: it is a supertype of the bean, or is under the bean's root
+     * package, such as {@code com.acme}.
+     */
     boolean contains(Class<?> type) {
         return !type.isArray()
                 && !JdkModel.isJdk(type)

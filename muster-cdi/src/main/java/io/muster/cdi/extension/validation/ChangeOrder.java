@@ -14,21 +14,21 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Finds an exception that a write can throw after it has changed the state. {@link DataFlow} reports the places of
- * both.
+ * Finds an exception that a write can throw after it has changed the state. {@link DataFlow} reports the sites of
+ * changes and of throws.
  *
- * <p>Two places are compared in the innermost method that leads to both. The exception follows the change if that
- * method's control flow leads from one to the other.
+ * <p>Two sites are compared in the innermost method that leads to both. The exception follows the change if that
+ * method's control flow leads from the change to the throw.
  */
 final class ChangeOrder {
-    /** These operations say by their result whether they have changed anything. */
+    /** Matches the operations whose result tells whether they changed anything. */
     private static final Pattern CONDITIONAL = Pattern.compile(
             "\\w*Set\\.add|\\w+\\.(putIfAbsent|remove\\w*|poll\\w*|replace|compareAndSet|computeIfPresent)");
 
     private record Change(String field, String operation) {}
 
     private final Map<CallChain, MethodBody> bodies = new HashMap<>();
-    /** The instructions that can follow each one that leads to a change. */
+    /** For each instruction that leads to a change, the instructions that can run after it. */
     private final Map<Site, BitSet> successors = new HashMap<>();
 
     private final Map<Site, Change> changes = new LinkedHashMap<>();
@@ -76,7 +76,8 @@ final class ChangeOrder {
                 return false;
             }
             BitSet after = successors.computeIfAbsent(from, site -> reachable(body, site.index()));
-            // In a loop, an earlier iteration may have changed something.
+            // Ignore a throw that depends on the operation's result, except in a loop, where an earlier iteration may
+            // have changed the state.
             boolean reportsNoChange = depth == toChange.size() - 1
                     && CONDITIONAL.matcher(change.operation()).matches()
                     && !after.get(from.index())
@@ -104,14 +105,14 @@ final class ChangeOrder {
         return reached;
     }
 
-    /** Returns whether the first branch after an instruction leads straight to another. */
+    /** Returns whether the first branch after {@code from} leads to {@code to} without another branch. */
     private static boolean isDecidedNext(MethodBody body, int from, int to) {
         List<Instruction> code = body.instructions();
         int branch = nextBranch(code, from);
         return code.get(branch).successors().stream().anyMatch(next -> next <= to && to <= nextBranch(code, next));
     }
 
-    /** Returns the end of the straight code that begins at an instruction. */
+    /** Returns the last instruction of the branch-free code that begins at {@code from}. */
     private static int nextBranch(List<Instruction> code, int from) {
         int at = from;
         while (code.get(at).successors().equals(List.of(at + 1))) {

@@ -52,7 +52,7 @@ final class ClassCheck {
             "org.eclipse.microprofile.health.Readiness",
             "org.eclipse.microprofile.health.Liveness",
             "org.eclipse.microprofile.health.Startup");
-    /** By simple name: several frameworks have one of their own. */
+    /** Method annotations of other frameworks. Simple names are used, because several frameworks define them. */
     private static final Set<String> FOREIGN_ON_METHOD =
             Set.of("Incoming", "Outgoing", "Schedule", "Schedules", "Scheduled", "FixedRate");
 
@@ -133,7 +133,7 @@ final class ClassCheck {
 
     private void constructor() {
         for (Constructor<?> constructor : javaClass.getDeclaredConstructors()) {
-            // Whether its proxies need a further constructor is for the container to say.
+            // Leave it to the container to decide whether its proxies need another constructor.
             if (constructor.isAnnotationPresent(Inject.class) && constructor.getParameterCount() > 0) {
                 return;
             }
@@ -220,7 +220,10 @@ final class ClassCheck {
         }
     }
 
-    /** Reports service roles that a replicated bean cannot have. The services look for the annotation on the class. */
+    /**
+     * Reports entity, workflow, activity and job annotations in a class with a {@code @Replicated} method. The services
+     * themselves look only for {@code @Replicated} on the class.
+     */
     private void serviceAnnotations() {
         String moveWrite = " with a @Replicated method. Move that method and its state to another bean";
         if (type.isAnnotationPresent(ClusterEntity.class)) {

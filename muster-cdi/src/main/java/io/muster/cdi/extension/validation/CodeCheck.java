@@ -128,7 +128,7 @@ final class CodeCheck {
         }
     }
 
-    /** Returns the writes that reach a method of a type whose name matches a pattern. */
+    /** Returns the writes that can call a method of {@code type} whose name matches the pattern {@code methods}. */
     private List<Method> writesCalling(Class<?> type, String methods) {
         return table.writes().values().stream()
                 .filter(write -> walk.from(write, javaClass, call -> true).steps().stream()
@@ -139,8 +139,8 @@ final class CodeCheck {
     }
 
     /**
-     * For each write and read the application's exceptions that its code makes; checked ones too if a stage can carry
-     * them.
+     * Returns the application's exception classes that each write and read instantiates. Checked exceptions are
+     * included only if the method returns a stage.
      */
     Map<Method, List<Class<?>>> exceptions() {
         Map<Method, List<Class<?>>> thrown = new HashMap<>();
@@ -161,7 +161,7 @@ final class CodeCheck {
         return thrown;
     }
 
-    /** A state field of the bean that is stored to; null for everything else. */
+    /** Returns the name of the bean's state field that a step assigns, or null if it assigns none. */
     private @Nullable String storedField(CodeWalk.Step step) {
         if (step.use().opcode() != ClassFile.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
             return null;
@@ -189,9 +189,9 @@ final class CodeCheck {
     }
 
     /**
-     * Returns the replicated classes that a call on a declared type can reach. A field of a supertype holds the plain
-     * instance too. That is checked only for beans with replicated methods, because other beans have always deployed
-     * without the check.
+     * Returns the replicated classes that a call on a declared type can reach. An injected field whose type is a
+     * supertype of a bean also holds the replica instance. That case is checked only for beans with {@code @Replicated}
+     * methods, so that other beans, which never had this check, still deploy.
      */
     private List<Class<?>> receivers(Class<?> declared) {
         if (Stereotypes.isReplicated(declared)) {

@@ -124,7 +124,10 @@ final class CodeWalk {
                 : Classes.load(name, from).orElse(null);
     }
 
-    /** The method that a call runs: looked for from the bean upwards if the call may be one on the bean itself. */
+    /**
+     * Returns the method that a call runs, or null. If the receiver may be the bean, the search starts at the bean's
+     * class.
+     */
     private @Nullable Place target(Class<?> type, ClassFile.Use use, Class<?> bean) {
         Class<?> from = use.isVirtual() && type.isAssignableFrom(bean) ? bean : type;
         for (Class<?> at = from; at != null && at != Object.class; at = at.getSuperclass()) {

@@ -60,7 +60,7 @@ final class DataFlow {
     /**
      * The circumstances in which an instruction runs.
      *
-     * @param condition the sources that decide whether it runs
+     * @param condition the non-deterministic inputs that decide whether it runs
      * @param mayCatch whether it or one of its callers is inside a {@code try} block with a {@code catch}
      */
     record Context(CallChain.Site site, Value condition, boolean mayCatch) {
@@ -81,10 +81,11 @@ final class DataFlow {
      *
      * @param changes for each state field whose contents change, the first operation that changes them
      * @param sources all non-deterministic inputs
-     * @param reached for each input that reaches state or result, what it reaches
-     * @param neverAccepted the inputs that come from a field with which no earlier release deployed a bean
+     * @param reached for each input that affects the state or the result, a description of what it affects
+     * @param neverAccepted the inputs that come from a bean field that is neither state, transient nor injected; no
+     *     earlier release deployed a bean with such an input
      * @param thrown the classes of the exceptions that the code creates and does not catch
-     * @param lateException describes one of them that can follow a change of the state, or is null
+     * @param lateException describes a thrown exception that can follow a change of the state, or is null
      */
     record Findings(
             Map<String, String> changes,
@@ -153,7 +154,7 @@ final class DataFlow {
                                 || ApplicationClasses.isReviewed(entry.owner(), entry.method())))
                 .toList();
         int version;
-        // Only the last pass counts: it is the first that sees the complete heap.
+        // Repeat until the heap stops changing. Only the last pass counts, because only it sees the complete heap.
         do {
             version = heap.version() + fields.version();
             visited.clear();
@@ -229,7 +230,7 @@ final class DataFlow {
         }
     }
 
-    /** Returns the first operation that changes a local object, outside reviewed code. */
+    /** Returns the first operation that changes a local object, outside {@code @DeterminismReviewed} code. */
     Optional<String> firstChange(HeapObject object) {
         return Optional.ofNullable(firstChanges.get(object));
     }
@@ -244,7 +245,7 @@ final class DataFlow {
         reaches(value.dependingOn(context.condition()), "the state field " + field);
     }
 
-    /** An exception is a result, unless it may be caught or only guards against a bug. */
+    /** Records a thrown exception as a result, unless it may be caught or only guards against a bug. */
     void thrown(Context context, Value exception) {
         boolean guard = exception.objects().stream()
                 .anyMatch(object -> object instanceof HeapObject.Local created
@@ -292,7 +293,7 @@ final class DataFlow {
         for (int i = 0; arguments.size() < count; i++) {
             arguments.add(given.isEmpty() ? Value.NONE : given.get(Math.min(i, given.size() - 1)));
         }
-        // A review covers the lambdas written in the reviewed method, wherever they are called.
+        // @DeterminismReviewed covers the lambdas written in the annotated method, wherever they are called.
         Context inner = context;
         if (lambda.site().chain().reviewed() && !context.site().chain().reviewed()) {
             CallChain chain = context.site()
@@ -327,7 +328,7 @@ final class DataFlow {
         } else if (local != null
                 && Provider.class.isAssignableFrom(owner)
                 && use.name().matches("get|select")) {
-            // An injected lookup stands for the beans that it finds.
+            // An injected Instance or Provider is modeled as the beans that it finds.
             returned = arguments.getFirst();
         } else if (use.isVirtual()) {
             returned = dispatch(context, owner, use, arguments);
@@ -338,7 +339,10 @@ final class DataFlow {
         return returned;
     }
 
-    /** Earlier releases accepted calendars, so only the check that may warn reports them. */
+    /**
+     * Returns the kind of non-determinism that a call introduces. Earlier releases accepted calendars, so they count
+     * only in {@code LocalValueCheck}, which can report them as warnings.
+     */
     private Optional<Kind> kind(ClassFile.Use use) {
         return local != null && Nondeterminism.createsCalendar(use)
                 ? Optional.of(Kind.CALENDAR)

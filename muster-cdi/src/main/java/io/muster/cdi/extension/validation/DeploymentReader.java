@@ -78,7 +78,7 @@ public final class DeploymentReader {
         MusterConfig.Reading reading = readConfig(names);
         problems.add(reading);
         reading.config().ifPresent(Codecs::configure);
-        // An invalid configuration is reported by itself, and must not make every migration an error too.
+        // If the configuration is invalid, assume that releases are on, so that migrations are not reported too.
         client = reading.config().filter(MusterConfig::client).isPresent();
         releases = reading.config()
                 .map(config -> ReleaseKey.of(config).mode() != ReleaseKey.Mode.OFF)
@@ -126,7 +126,8 @@ public final class DeploymentReader {
             }
         }
         if (problems.rejection().isPresent()) {
-            // The phase in which this check usually runs will not come, and all problems are reported together.
+            // The later phase that usually runs this check is not reached, so run it now to report all problems
+            // together.
             reading.config()
                     .ifPresent(config -> LocalValueCheck.check(new Deployment(config, faultless), container, problems));
             return Optional.empty();
@@ -156,8 +157,9 @@ public final class DeploymentReader {
     }
 
     /**
-     * Returns whether a name is a key of a queue, a shard group, an entity or a bean, which only its name makes known.
-     * A variable does not tell the case of a bean's name, so it can only override a key that another source spells.
+     * Returns whether a name is a configuration key that contains the name of a queue, shard group, entity or bean.
+     * Such a key is found only by listing the keys. An environment variable loses the case of a bean's name, so it can
+     * only override a bean key that another source lists.
      */
     private static boolean isNamedKey(String name) {
         return ConfigKeys.known(name)
@@ -183,8 +185,8 @@ public final class DeploymentReader {
     }
 
     /**
-     * Reports an expression that has no value. The key would count as unset, and a node without its peers forms a
-     * separate cluster.
+     * Reports a property expression that cannot be resolved. Otherwise the key would count as unset, and a node without
+     * its peers would form a separate cluster.
      */
     private void checkExpression(String key, @Nullable ConfigValue known) {
         String raw = known == null ? null : known.getRawValue();
@@ -245,7 +247,7 @@ public final class DeploymentReader {
                 type, name(type), annotation.group(), methods, state, new ReplicatedBean.Hooks(own, hook, migrations));
     }
 
-    /** Warns of what works less well while this node is on standby. */
+    /** Warns of the parts of a bean that are limited while this node is on standby. */
     private void checkStandby(ReplicatedBean<?> bean) {
         for (BeanMethod method : bean.methods()) {
             if (method instanceof BeanMethod.ReadMethod read
@@ -270,7 +272,7 @@ public final class DeploymentReader {
         }
     }
 
-    /** Names the parts of a bean that need a replica, which a client lacks. */
+    /** Reports the parts of a bean that need a replica, which a client lacks. */
     private void checkClient(ReplicatedBean<?> bean) {
         for (BeanMethod method : bean.methods()) {
             if (method instanceof BeanMethod.ReadMethod read

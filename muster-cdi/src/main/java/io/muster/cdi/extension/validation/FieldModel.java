@@ -85,7 +85,7 @@ final class FieldModel {
         return field.getType().isPrimitive() ? loaded.onlySources() : loaded;
     }
 
-    /** Returns the beans and shared objects among the holders that have a field. */
+    /** Returns the beans and shared objects in {@code holder} whose class has {@code field}. */
     private static List<HeapObject> owners(Value holder, Field field) {
         Class<?> declaring = field.getDeclaringClass();
         return holder.objects().stream()
@@ -114,7 +114,10 @@ final class FieldModel {
         return loaded;
     }
 
-    /** Returns the value of a field that is not state. Its inputs count as used here, so that a review covers them. */
+    /**
+     * Returns the value of a field that is not state. Its non-deterministic inputs are attributed to the loading
+     * instruction, so that {@code @DeterminismReviewed} on that method covers them.
+     */
     private Value current(Context context, Field field, Value initial, LocalFields known) {
         if (isGenerator(field)) {
             return flow.source(context, Kind.RANDOM_FIELD, "the generator " + name(field));
@@ -149,7 +152,7 @@ final class FieldModel {
         }
     }
 
-    /** A static field that the analyzed code does not change is treated as a constant. */
+    /** Returns the value of a static field. A field that the analyzed code does not change counts as a constant. */
     Value loadStatic(Context context, ClassFile.Use use) {
         Field field = find(context, use);
         if (field == null) {
@@ -215,7 +218,10 @@ final class FieldModel {
         return injected.test(field) || has(field, "jakarta.inject.Inject");
     }
 
-    /** Even with a fixed seed, such a generator starts again at a restart while the other replicas continue. */
+    /**
+     * Returns whether a field is a final random generator. Even with a fixed seed, its sequence begins again when a
+     * node restarts, while the other replicas continue.
+     */
     private static boolean isGenerator(Field field) {
         return Modifier.isFinal(field.getModifiers())
                 && (Random.class.isAssignableFrom(field.getType()) || field.getType() == SplittableRandom.class);

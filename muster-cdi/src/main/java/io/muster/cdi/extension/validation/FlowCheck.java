@@ -98,7 +98,7 @@ final class FlowCheck {
                 continue;
             }
             String text = effect(source, target);
-            // Math.pow is exact for integer arguments, and a joined task may well be deterministic.
+            // Only warn of these: Math.pow is exact for integer arguments, and a joined task may be deterministic.
             if (onlyWarn || source.kind() == Kind.POWER || source.kind() == Kind.THREADS) {
                 problems.warning(DeploymentWarnings.NONDETERMINISM, where, text);
             } else {

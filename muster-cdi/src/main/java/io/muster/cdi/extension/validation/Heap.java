@@ -41,7 +41,7 @@ final class Heap {
                     switch (object) {
                         case HeapObject.State state -> slot.startsWith(TRANSIENT) ? Value.NONE : Value.of(state);
                         case HeapObject.Held held -> Value.of(held);
-                        // An injected lookup or collection stands for its elements.
+                        // An injected Instance or collection is modeled as the same object as its elements.
                         case HeapObject.Shared shared -> slot.equals(ELEMENTS) ? Value.of(shared) : content;
                         case HeapObject.Lambda lambda -> content;
                         default -> withoutReplacedState(content);
@@ -113,7 +113,7 @@ final class Heap {
          */
         record Shared(Class<?> type, boolean managed) implements HeapObject {}
 
-        /** Every object that is reachable from one field that each node has for itself. */
+        /** Every object that is reachable from one unreplicated field. */
         record Held(Field field) implements HeapObject {}
 
         /** Every object that is reachable from one state field. */

@@ -57,7 +57,7 @@ public final class InjectedBeans {
                 .toList();
     }
 
-    /** A constructor may also store what it has looked up, or collect it. */
+    /** Returns whether a field can hold an injected parameter, the bean that it looks up, or a collection of them. */
     private static boolean fits(Type parameter, Type field) {
         Class<?> given = TypeVariables.erasure(Injections.element(parameter));
         return TypeVariables.erasure(field).isAssignableFrom(given)
@@ -66,7 +66,10 @@ public final class InjectedBeans {
                                 .anyMatch(argument -> TypeVariables.erasure(argument) == given));
     }
 
-    /** Some containers inject the only constructor of a class without {@code @Inject}. */
+    /**
+     * Returns the constructors and methods that the container injects. A class's only constructor counts even without
+     * {@code @Inject}, as in some containers.
+     */
     private static List<Executable> initializers(Class<?> bean) {
         List<Constructor<?>> constructors = Stream.of(bean.getDeclaredConstructors())
                 .filter(constructor -> !constructor.isSynthetic())
@@ -81,8 +84,8 @@ public final class InjectedBeans {
         Type type = Injections.element(declared);
         Class<?> wanted = TypeVariables.erasure(type);
         List<Bean<?>> beans = Injections.beans(container, type, qualifiers);
-        // An alternative that a beans.xml selects may be invisible from here, and yet replace the beans that were
-        // found.
+        // Return no classes if an alternative that a beans.xml selects could replace the beans that were found. This
+        // bean manager may not see that alternative.
         if (selectedByArchive.stream()
                 .anyMatch(other -> wanted.isAssignableFrom(other)
                         && beans.stream().noneMatch(bean -> bean.getBeanClass() == other))) {
@@ -94,7 +97,10 @@ public final class InjectedBeans {
                 .toList();
     }
 
-    /** The class of a producer is that of its declaring bean. It may return one of the beans that it receives. */
+    /**
+     * Returns the classes that a bean can supply. A producer's bean class is only its declaring class, so the producer
+     * is assumed to return one of the beans that it injects.
+     */
     private Stream<Class<?>> classes(Bean<?> bean, Class<?> wanted) {
         if (bean.getBeanClass() != null && wanted.isAssignableFrom(bean.getBeanClass())) {
             return Stream.of(bean.getBeanClass());

@@ -17,8 +17,8 @@ public final class InjectedConstructor {
     private InjectedConstructor() {}
 
     /**
-     * Returns the constructor with {@code @Inject}, or else the one with the fewest parameters. Quarkus injects the
-     * only constructor of a class without the annotation.
+     * Returns the constructor with {@code @Inject}, or else the one with the fewest parameters. Quarkus injects a
+     * class's only constructor even if it lacks the annotation.
      */
     public static Optional<Constructor<?>> of(Class<?> type) {
         List<Constructor<?>> all = Stream.of(type.getDeclaredConstructors())
@@ -33,7 +33,10 @@ public final class InjectedConstructor {
         return all.stream().skip(added ? 1 : 0).findFirst();
     }
 
-    /** Quarkus adds a constructor for its proxies. It is not marked as synthetic, but it has no line numbers. */
+    /**
+     * Returns whether Quarkus added the no-argument constructor for its proxies. That constructor is not marked as
+     * synthetic, but it has no line numbers.
+     */
     private static boolean hasAddedConstructor(Class<?> type, Constructor<?> other) {
         try {
             ClassFile file = ClassFile.of(type);

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class InjectedValues {
     private static final String CONFIG_PROPERTY = "org.eclipse.microprofile.config.inject.ConfigProperty";
 
-    /** The injected types, and the annotations of such types or points, whose values belong to one node or request. */
+    /** The types and annotations that mark an injected value as specific to one node or request. */
     private static final Map<String, Kind> LOCAL = Map.of(
             "org.eclipse.microprofile.config.inject.ConfigProperties", Kind.ENVIRONMENT,
             "io.smallrye.config.ConfigMapping", Kind.ENVIRONMENT,
@@ -58,7 +58,7 @@ final class InjectedValues {
         this.resolves = resolves;
     }
 
-    /** Some containers inject a field with a qualifier without {@code @Inject}. */
+    /** Returns whether a field is injected. In some containers a qualifier suffices, without {@code @Inject}. */
     boolean isInjectionPoint(Field field) {
         return !Modifier.isStatic(field.getModifiers())
                 && !field.isAnnotationPresent(Produces.class)
@@ -127,7 +127,7 @@ final class InjectedValues {
                 .orElse(Value.NONE);
     }
 
-    /** A clock or generator of a library is taken to be that of the system. */
+    /** Returns the value of a bean whose code is not analyzed. A clock or generator is assumed to be the system's. */
     private static Value unread(Class<?> wanted, String name) {
         if (InstantSource.class.isAssignableFrom(wanted)) {
             return injected(Kind.CLOCK, wanted, name);
@@ -139,13 +139,16 @@ final class InjectedValues {
         return source(kind, "the injected " + type.getSimpleName() + " " + name);
     }
 
-    /** The chain is a placeholder: the source is reported where a write loads it. */
+    /** Returns a non-deterministic value. Its call chain is a placeholder: it is reported where a write loads it. */
     private static Value source(Kind kind, String what) {
         CallChain container = new CallChain(BeanContainer.class, "inject()", false);
         return new Value(Set.of(), Set.of(new Nondeterminism(kind, what, container)));
     }
 
-    /** A bean does not name its producer, so this is the only member with the bean's type and qualifiers, or null. */
+    /**
+     * Returns the producer of a bean, or null unless exactly one member has the bean's type and qualifiers. CDI does
+     * not expose the producer itself.
+     */
     private @Nullable Member producer(Bean<?> bean, Class<?> owner) {
         Set<Annotation> qualifiers = distinctive(bean.getQualifiers().stream());
         List<Member> found = Stream.<Member>concat(
@@ -161,7 +164,7 @@ final class InjectedValues {
         return found.size() == 1 ? found.getFirst() : null;
     }
 
-    /** Some containers take a scope for {@code @Produces}. */
+    /** Returns whether a member can be a bean's producer. Some containers accept a scope without {@code @Produces}. */
     private boolean produces(AnnotatedElement member, Bean<?> bean, Set<Annotation> qualifiers) {
         Named named = member.getAnnotation(Named.class);
         return (member.isAnnotationPresent(Produces.class) || member.isAnnotationPresent(bean.getScope()))

@@ -161,7 +161,7 @@ final class JdkModel {
     private List<Value> callbackArguments(Call call) {
         Value elements = heap.load(call.receiver(), Heap.ELEMENTS);
         if (!call.onContainer() || Set.of("collect", "reduce", "mapMulti").contains(call.name())) {
-            // One parameter may be an accumulator, which is not an element.
+            // Pass no element objects, because one parameter of the lambda may be an accumulator.
             return List.of(elements.onlySources());
         }
         if (!call.on(Map.class) || call.name().equals("merge")) {
@@ -214,7 +214,7 @@ final class JdkModel {
             fill(call, receiver);
             heap.store(receiver, Heap.ELEMENTS, computed);
         }
-        // A local container keeps its elements apart, so that one non-deterministic field does not spread to the
+        // Do not make a local container depend on a stored element, or one non-deterministic field would spread to the
         // others.
         boolean state = receiver.objects().stream().anyMatch(HeapObject.State.class::isInstance);
         change(call, receiver, stores && !state ? Value.NONE : inputs);
@@ -246,7 +246,7 @@ final class JdkModel {
             return receiver.onlySources();
         }
         if (call.is(VIEWS) || (call.on(Map.class) && name.endsWith("Entry"))) {
-            // A map also stands for its entries.
+            // A map and its entries are modeled as the same object.
             return receiver.dependingOn(inputs);
         }
         if (call.on(Map.class) && name.endsWith("Set")) {

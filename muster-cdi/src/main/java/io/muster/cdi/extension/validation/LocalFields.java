@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the data-flow analysis knows about the fields that each node has for itself: static fields, the fields of
- * injected beans, and those fields of a replicated bean that are not state.
+ * What the data-flow analysis knows about unreplicated fields: static fields, the fields of injected beans, and those
+ * fields of a replicated bean that are not state.
  *
  * <p>The initial value of a field comes from an analysis of the code that initializes its class or bean.
  */
@@ -97,7 +97,7 @@ final class LocalFields {
     /** Returns the value of a field when the container has initialized a bean of a class. */
     Value initial(Class<?> type, Field field) {
         if (!instances.containsKey(type)) {
-            // Beans may refer to each other.
+            // Add a placeholder first, to end the recursion if beans refer to each other.
             instances.put(type, Map.of());
             instances.put(type, construct(type));
         }
@@ -196,7 +196,7 @@ final class LocalFields {
         return all;
     }
 
-    /** Returns a call of the container, which injects all parameters. */
+    /** Returns the container's call of an initializer or producer, with all parameters injected. */
     private Entry entry(Executable target, Value receiver, TypeVariables variables) {
         List<Value> arguments = new ArrayList<>();
         if (!Modifier.isStatic(target.getModifiers())) {
@@ -243,7 +243,7 @@ final class LocalFields {
                 if (holder != null) {
                     objects.add(new HeapObject.Held(holder));
                 }
-                // A collection of injected beans or of lambdas stands for its elements.
+                // A collection of injected beans or of lambdas is modeled as its elements.
                 all = all.or(flow.heap().load(Value.of(local), Heap.ELEMENTS));
             } else if (object instanceof HeapObject.Lambda lambda) {
                 for (int i = 0; i < lambda.captures(); i++) {
@@ -258,7 +258,7 @@ final class LocalFields {
                 objects.add(new HeapObject.Shared(local.type(), false));
             }
         }
-        // Math.pow and threads are too often harmless to be reported at a distance.
+        // Drop Math.pow and threads: they are too often harmless to be reported where the value is only used.
         return new Value(
                 objects,
                 flow.heap().deepSources(List.of(all)).sources().stream()

@@ -36,12 +36,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reports state and results that depend on what each node has for itself (problems 1128, 1129, 1131 and 1132): injected
- * beans, static and transient fields, the values that initialization computes, and the copies of arguments and
- * exceptions.
+ * Reports state and results that depend on node-local values (problems 1128, 1129, 1131 and 1132): injected beans,
+ * static and transient fields, the values that initialization computes, and the copies of arguments and exceptions.
  *
- * <p>The check needs bean resolution, so it runs after {@link FlowCheck} and leaves out what that has reported. Earlier
- * releases deployed such applications, so its findings are errors only under {@code muster.release}.
+ * <p>The check needs bean resolution, so it runs after {@link FlowCheck} and omits what that check has reported.
+ * Earlier releases deployed such applications, so its findings are errors only if {@code muster.release} is on.
  */
 public final class LocalValueCheck {
     private final ReplicatedBean<?> bean;
@@ -114,7 +113,7 @@ public final class LocalValueCheck {
         return bean.state().fields().stream().anyMatch(stored -> stored.id().equals(id));
     }
 
-    /** Such a bean may keep its state anywhere. */
+    /** Returns whether a bean has snapshot methods or a batch hook, and so may keep its state anywhere. */
     private static boolean savesItself(ReplicatedBean<?> bean) {
         return bean.own() != null || bean.batchHook() != null;
     }
@@ -142,12 +141,12 @@ public final class LocalValueCheck {
                 local.changed().isEmpty()
                         ? findings
                         : analyze(write, new HashSet<>()).orElse(findings)));
-        // What reads change too is a cache, which they can fill again.
+        // A field that both writes and reads change is a cache, which reads can fill again.
         Set<Field> caches = new HashSet<>(cached);
         caches.removeIf(field -> !written.contains(field) || !canReset(field));
         written.removeAll(caches);
         if (!caches.isEmpty()) {
-            // A field that only reads change may record that a cache is filled.
+            // Also include the fields that only reads change, because one may record that a cache is filled.
             cached.stream().filter(this::canReset).forEach(caches::add);
         }
         if (!savesItself(bean) && !written.isEmpty()) {
@@ -166,7 +165,7 @@ public final class LocalValueCheck {
         return caches;
     }
 
-    /** Returns whether a field of the bean can get its first value again without running application code. */
+    /** Returns whether a field of the bean can be reset to its initial value without running application code. */
     private boolean canReset(Field field) {
         return Modifier.isTransient(field.getModifiers())
                 && LocalFields.fields(bean.javaClass()).contains(field)
@@ -178,7 +177,10 @@ public final class LocalValueCheck {
                                         .isEmpty()));
     }
 
-    /** A result holds only the common and the declared exceptions of the platform, and those of Jakarta REST. */
+    /**
+     * Warns of JDK and Jakarta exceptions that a write throws and its result cannot encode. A result encodes only the
+     * common ones, the declared ones, and those of Jakarta REST.
+     */
     private void checkExceptions(Method write, String where, Findings findings) {
         for (Class<?> type : findings.thrown()) {
             if (bean.method(write) instanceof BeanMethod.WriteMethod method
@@ -195,7 +197,10 @@ public final class LocalValueCheck {
         }
     }
 
-    /** A write changes a copy of its argument. Unless it returns something, its caller cannot learn the change. */
+    /**
+     * Warns of a write that changes an argument and returns only {@code void} or {@code boolean}. The argument is a
+     * copy, so the caller cannot see the change.
+     */
     private void checkArguments(Method write, String where) {
         if (write.getReturnType() != void.class && write.getReturnType() != boolean.class) {
             return;
@@ -222,7 +227,7 @@ public final class LocalValueCheck {
         try {
             flow.analyze(List.of(Entry.of(write, arguments)));
         } catch (IOException | RuntimeException | LinkageError e) {
-            // The other analyses of the write report this.
+            // The other analyses of the write report this failure.
             return;
         }
         given.forEach(argument -> flow.firstChange(argument)
@@ -330,7 +335,7 @@ public final class LocalValueCheck {
                                 + FlowCheck.ACCEPT));
     }
 
-    /** Each node creates the initial state itself, and applies the log to it. */
+    /** Reports non-deterministic initial values of state fields. Each node creates its own initial state. */
     private void checkInitialState() {
         for (Field field : LocalFields.fields(bean.javaClass())) {
             if (!isStored(bean, field)) {

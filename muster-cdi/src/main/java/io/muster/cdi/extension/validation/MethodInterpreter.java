@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Runs one call of a method on {@link Value}s instead of real values, along all its paths, until no variable gains
- * anything. Calls and field accesses go to {@link DataFlow}. The numbers are the opcodes of JVMS 6.5.
+ * Interprets one call of a method with {@link Value}s instead of real values. It follows all paths until no variable's
+ * value changes. Calls and field accesses go to {@link DataFlow}. The numeric literals are the opcodes of JVMS 6.5.
  */
 final class MethodInterpreter {
     /** Slots popped and pushed by the conversions and comparisons, opcodes 133 to 152. */
@@ -30,7 +30,7 @@ final class MethodInterpreter {
     private final DataFlow.Context outer;
     /** The variables, followed by the operand stack, before each instruction that was reached. */
     private final Map<Integer, List<Value>> frames = new HashMap<>();
-    /** For each instruction, the sources of the branches in this method that decide whether it runs. */
+    /** For each instruction, the non-deterministic inputs of this method's branches that decide whether it runs. */
     private final Value[] conditions;
 
     private final BitSet pending = new BitSet();
@@ -209,7 +209,7 @@ final class MethodInterpreter {
                 outer.mayCatch() || body.mayCatch(index));
     }
 
-    /** Typed instructions come in the order int, long, float, double, reference. */
+    /** Returns the slot count of a type, numbered as in the opcodes: int, long, float, double, reference. */
     private static int width(int type) {
         return type == 1 || type == 3 ? 2 : 1;
     }

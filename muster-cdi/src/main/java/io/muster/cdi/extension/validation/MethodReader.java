@@ -155,7 +155,7 @@ final class MethodReader {
                 failureCodec);
     }
 
-    /** A renamed method keeps the id that it had under its first name. */
+    /** Returns the stored id of a method. A renamed method keeps the id that it had under its first name. */
     private String storedId(Method method, int parameters) {
         Formerly formerly = table.annotation(method, Formerly.class);
         String id = MethodTable.id(method, parameters);
@@ -171,7 +171,7 @@ final class MethodReader {
         return codecs.allFailures(sorted(failures), plain(method));
     }
 
-    /** Routes the calls of a migration to a failure, because they would change one replica only. */
+    /** Returns a method that rejects direct calls of a migration, which would change one replica only. */
     private BeanMethod refusal(Method migration) {
         String where = table.where(migration);
         Invoker refusing =
@@ -193,7 +193,7 @@ final class MethodReader {
                     ? codecs.arguments(read, types, names, plain(read))
                     : null;
         } catch (RuntimeException | LinkageError e) {
-            // A read may take any type, also one whose fields name an absent library.
+            // A read may take any type, even one whose fields refer to an absent library.
             return null;
         }
     }
@@ -223,7 +223,7 @@ final class MethodReader {
         Duration timeout = timeout(method, where, read == null ? "" : read.timeout());
         Type result = result(method);
         boolean sound = checkReturn(method, where, result);
-        // A non-public method without a result is usually a helper that validates.
+        // Do not warn of a non-public method without @Read: it is usually a helper that validates.
         if (isVoid(result) && (read != null || Modifier.isPublic(method.getModifiers()))) {
             problems.warning(
                     DeploymentWarnings.VOID_READ,
@@ -331,7 +331,7 @@ final class MethodReader {
         return null;
     }
 
-    /** The type that comes back, or that the returned stage completes with. */
+    /** Returns the method's result type, or the value type of the stage that it returns. */
     private Type result(Method method) {
         Type type = variables.resolve(method.getGenericReturnType());
         if (CompletionStage.class.isAssignableFrom(method.getReturnType())) {
@@ -370,7 +370,10 @@ final class MethodReader {
         return isVoid(result) || encodable(result, plain(method) + ": result");
     }
 
-    /** A replicated class, or a parent of this one other than Object: what {@code return this} would be declared as. */
+    /**
+     * Returns whether a result type could expose a replica instance: it is a replicated class, or a supertype of this
+     * bean other than {@code Object}.
+     */
     private boolean isReplica(Class<?> result) {
         return replicated.contains(result) || (result != Object.class && result.isAssignableFrom(javaClass));
     }

@@ -97,7 +97,7 @@ public final class MethodTable {
                 : "Annotate it with @Replicated, or make it private if only writes call it";
     }
 
-    /** Writes in order of declaration, inherited ones behind. */
+    /** Returns the writes, with those of the class itself before inherited ones. */
     Map<Signature, Method> writes() {
         return writes;
     }
@@ -118,7 +118,7 @@ public final class MethodTable {
         return known == null ? method.getAnnotation(annotation) : known.getAnnotation(annotation);
     }
 
-    /** Whether a method or its bean has an annotation of a library that need not be there, by its simple name. */
+    /** Returns whether a method or its bean has an annotation. It takes a simple name, as the library is optional. */
     boolean isUnder(Method method, String annotation) {
         AnnotatedMethod<?> known = seen.get(method);
         Stream<Annotation> own = known == null ? Stream.of(method.getAnnotations()) : known.getAnnotations().stream();
@@ -131,7 +131,7 @@ public final class MethodTable {
     }
 
     private void collect(Class<?> at) {
-        // The JVM promises no order of methods; this one is the same everywhere.
+        // Sort the methods, because the JVM does not guarantee their order.
         List<Method> declared = Arrays.stream(at.getDeclaredMethods())
                 .sorted((a, b) -> a.toString().compareTo(b.toString()))
                 .toList();
@@ -158,7 +158,7 @@ public final class MethodTable {
         }
         for (Method bridge : declared) {
             if (bridge.isBridge()) {
-                // It stands for the method with the erased types of the parent, which is overridden by its target.
+                // A bridge has the erased signature of the parent's method, which the bridge's target overrides.
                 Method target = target(bridge, declared);
                 if (target != null) {
                     effective.putIfAbsent(Signature.of(bridge), target);
@@ -167,7 +167,10 @@ public final class MethodTable {
         }
     }
 
-    /** Adds inherited default methods. They run on the plain instance, where a call of a write would be local. */
+    /**
+     * Adds inherited default methods, so that they are routed and checked. They run on the replica instance, where a
+     * call of a write would be local.
+     */
     private void collectDefaultMethods() {
         Arrays.stream(type.getJavaClass().getMethods())
                 .filter(method -> method.isDefault() && !method.isBridge() && !isWrite(method) && isOwn(method))
@@ -302,7 +305,7 @@ public final class MethodTable {
         return type.getJavaClass().getSimpleName() + "." + id(method, method.getParameterCount());
     }
 
-    /** Name and simple names of the first parameter types. */
+    /** Returns the method's name with the simple names of its first {@code parameters} parameter types. */
     public static String id(Method method, int parameters) {
         return Arrays.stream(method.getParameterTypes())
                 .limit(parameters)

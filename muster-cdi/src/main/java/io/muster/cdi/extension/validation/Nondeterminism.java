@@ -16,7 +16,7 @@ public record Nondeterminism(Kind kind, String what, CallChain chain) {
     private static final String RANDOM_REMEDY = "Inject a @Deterministic RandomGenerator, or use ApplyContext.random()";
     private static final String ARGUMENT_REMEDY = "Obtain the value in the caller and pass it as an argument";
 
-    /** The kinds of non-determinism, each with its replacement. */
+    /** The kinds of non-determinism, each with its remedy. */
     public enum Kind {
         CLOCK("Inject a @Deterministic Clock, or use ApplyContext.time()"),
         CALENDAR("Set its time from ApplyContext.time() or a @Deterministic Clock"),

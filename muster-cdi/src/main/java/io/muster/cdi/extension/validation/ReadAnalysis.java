@@ -35,9 +35,10 @@ import java.util.stream.Stream;
 /**
  * Decides whether one read uses only its arguments, the state and constants.
  *
- * <p>The analysis accepts what it knows, because any other code can read a thread-local value. A read may call the
- * listed classes of the JDK. These call back only objects that the read passes to them. So the read may get objects
- * only from its arguments, from the state and from {@code new}, and the analysis must know the class of each.
+ * <p>The analysis accepts only code that it knows, because any other code could read a thread-local value. A read may
+ * call the JDK classes that are listed below, which call back only objects that the read passes to them. The read may
+ * therefore get objects only from its arguments, from the state and from {@code new}, and the analysis must know the
+ * class of each.
  */
 public final class ReadAnalysis {
     /** The JDK's classes whose instances run no code of the application, or none that affects a result. */
@@ -83,8 +84,8 @@ public final class ReadAnalysis {
     }
 
     /**
-     * Returns a thread-safe test for reads that may depend on the caller's thread. It analyzes a read when it is first
-     * asked, and again when a snapshot has held a further subclass.
+     * Returns a thread-safe test of whether a read may depend on the caller's thread. Each read is analyzed on first
+     * use, and again whenever a snapshot has contained a new subclass.
      */
     public static BiPredicate<ReplicatedBean<?>, Method> threadBoundReads(BeanContainer container) {
         record Read(Class<?> bean, Method method, Set<Class<?>> stored) {}
@@ -102,7 +103,10 @@ public final class ReadAnalysis {
                 });
     }
 
-    /** Returns the classes that any code of a bean instantiates. An argument of a write cannot hold a subclass. */
+    /**
+     * Returns the classes that any code of a bean instantiates. The arguments of writes need no analysis, because they
+     * cannot hold a subclass.
+     */
     static Set<Class<?>> createdBy(Class<?> bean, Method any, BiFunction<Class<?>, Field, List<Class<?>>> injected) {
         Set<Class<?>> created = new HashSet<>();
         ReceiverWalk walk = new ReceiverWalk(
@@ -136,13 +140,13 @@ public final class ReadAnalysis {
         for (ReceiverWalk.Call call : calls) {
             Class<?> owner = call.owner();
             if (isForeign(owner)) {
-                // A class literal could supply constants that the analysis has not seen.
+                // EnumSet.allOf and complementOf could supply enum constants that the analysis has not seen.
                 unknown |= !isKnown(owner, call.use().name())
                         || (owner == EnumSet.class && call.use().name().matches("allOf|complementOf"));
             } else if (owner.isEnum()) {
                 unknown |= !isData(owner);
             } else if (owner.isInterface() && call.use().opcode() == ClassFile.INVOKEDYNAMIC) {
-                // No receiver inherits the lambdas and the static methods of an interface.
+                // Enter an interface's lambdas and static methods directly, because no receiver inherits them.
                 Stream.of(owner.getDeclaredMethods())
                         .filter(target -> target.getName().equals(call.use().name()))
                         .forEach(walk::enter);
@@ -175,7 +179,7 @@ public final class ReadAnalysis {
             return isValue(field.getType());
         }
         if (!field.getDeclaringClass().isAssignableFrom(bean)) {
-            // The object is data, whose stored fields are checked, or the read has created it.
+            // The field's object is either data, whose stored fields isData checks, or was created by the read.
             return !Modifier.isTransient(field.getModifiers());
         }
         return state.contains(field.getDeclaringClass().getSimpleName() + "." + field.getName())
@@ -193,7 +197,7 @@ public final class ReadAnalysis {
         return isData(new TypeVariables(bean).resolve(type));
     }
 
-    /** Returns whether the classes of all objects behind a type are known, and adds them to the walk. */
+    /** Returns whether the classes of all objects that a value of a type can hold are known. Adds them to the walk. */
     private boolean isData(Type type) {
         return switch (type) {
             case Class<?> plain when plain.isArray() -> isData(plain.componentType());
@@ -260,7 +264,7 @@ public final class ReadAnalysis {
                         .anyMatch(parent -> overridesForeign(parent, method));
     }
 
-    /** A serializer may restore a subclass of the declared class. */
+    /** Returns whether a stored value always has its declared class. A serializer may restore a subclass instead. */
     private static boolean hasDeclaredClasses(AnnotatedElement stored) {
         return !stored.isAnnotationPresent(ObjectGraph.class) && !stored.isAnnotationPresent(StoredAsJson.class);
     }
@@ -275,7 +279,7 @@ public final class ReadAnalysis {
         return type.isArray() || CodeWalk.isForeign(type.getName());
     }
 
-    /** Muster's own API gives the same result on every replica. */
+    /** Returns whether a class is in Muster's own API, which gives the same result on every replica. */
     private static boolean isMusters(Class<?> type) {
         return type.getPackageName().equals(MusterNode.class.getPackageName());
     }

@@ -23,14 +23,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Visits the methods that one method of a bean can reach, also behind interfaces. It does not enter JDK or Jakarta
- * code.
+ * Visits the methods that one method of a bean can reach, including calls through interfaces. It does not enter JDK or
+ * Jakarta code.
  *
- * <p>A virtual call goes to each known receiver of its type. The receivers are that bean, the beans in the fields
- * that visited code reads, and the classes that visited code instantiates. An implementation that is injected
- * elsewhere is therefore not visited.
+ * <p>A virtual call goes to each known receiver of its type. The receivers are that bean, the beans in the fields that
+ * visited code reads, and the classes that visited code instantiates. An implementation that is injected elsewhere is
+ * therefore not visited.
  *
- * <p>{@link CodeWalk} reaches less. Its checks keep it, because this walk would refuse beans that deploy today.
+ * <p>{@link CodeWalk} reaches fewer methods. The checks that use it keep doing so, because with this walk they would
+ * reject beans that deploy today.
  */
 public final class ReceiverWalk {
     private static final int METHODS_MAX = 5_000;
@@ -67,7 +68,11 @@ public final class ReceiverWalk {
         boolean follow(Call call, Class<?> receiver, Executable target);
     }
 
-    /** @param injected returns the classes of the beans that a field of a bean can hold */
+    /**
+     * Creates a walk.
+     *
+     * @param injected returns the classes of the beans that a field of a bean can hold
+     */
     public ReceiverWalk(BiFunction<Class<?>, Field, List<Class<?>>> injected, Inspector inspector, Guide guide) {
         this.injected = injected;
         this.inspector = inspector;
@@ -83,7 +88,7 @@ public final class ReceiverWalk {
             try {
                 visit(open.remove());
             } catch (IOException | LinkageError | TypeNotPresentException unreadable) {
-                // The checks at run time remain for a class that has no file or lacks an optional dependency.
+                // Skip a class that has no class file or lacks an optional dependency. The run-time checks still apply.
                 complete = false;
             }
         }
@@ -156,7 +161,10 @@ public final class ReceiverWalk {
         return read;
     }
 
-    /** A method with a parameter or an injected field of the receiver's type is taken to call through that. */
+    /**
+     * Returns whether a call is made on the calling object itself. If the caller has a parameter or reads an injected
+     * field of the receiver's type, the call is assumed to go through that instead.
+     */
     private boolean onThis(Executable caller, Class<?> owner, List<Field> read) {
         Class<?> type = caller.getDeclaringClass();
         Class<?> outer = Modifier.isStatic(type.getModifiers()) ? null : type.getEnclosingClass();
@@ -190,7 +198,7 @@ public final class ReceiverWalk {
             addReceiver(type);
         }
         if (type.isAnonymousClass()) {
-            // Like a lambda, it may be called by code that the walk does not enter.
+            // Visit all its methods: like a lambda, an anonymous class may be called by code that the walk skips.
             Stream.of(type.getDeclaredMethods())
                     .sorted(Comparator.comparing(Method::toString))
                     .forEach(this::enter);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotMethodReader {
     private SnapshotMethodReader() {}
 
-    /** The methods of a class; null if it has none, or none that are sound. */
+    /** Returns the snapshot methods of a class, or null if it has none or they are invalid. */
     static @Nullable SnapshotMethods read(Class<?> type, MethodTable table, Problems problems) {
         List<Method> saves = annotated(type, table, Snapshot.class);
         List<Method> loads = annotated(type, table, Restore.class);

@@ -89,7 +89,10 @@ final class StateReader {
         return dependencies;
     }
 
-    /** An injected object that can be stored has always been state, and existing snapshots contain it. */
+    /**
+     * Returns whether a field holds a logger, a lock or an injected bean, and so is not state. An injected object that
+     * can be encoded remains state, because existing snapshots contain it.
+     */
     private boolean isDependency(Field field) {
         if (field.isAnnotationPresent(ObjectGraph.class) || field.isAnnotationPresent(StoredAsJson.class)) {
             return false;
@@ -118,7 +121,7 @@ final class StateReader {
         try {
             for (Constructor<?> constructor : owner.getDeclaredConstructors()) {
                 List<ClassFile.Use> uses = code.file(owner).uses(Classes.signature(constructor));
-                // The instantiation, the call of the constructor, and the assignment.
+                // Look for three consecutive uses: the instantiation, the constructor call and the assignment.
                 for (int i = 2; i < uses.size(); i++) {
                     if (uses.get(i).opcode() == ClassFile.PUTFIELD
                             && uses.get(i).name().equals(field.getName())) {
