@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * A handler whose state is in fields that Muster saves. A handler that wraps another asks that one. The methods are
- * called while no command is being applied.
+ * A command handler whose state is in fields that Muster saves. A handler that wraps another delegates to it. The
+ * methods are called while no command is being applied.
  */
 public interface Inspectable {
     /** Returns the beans, or the state machine, that hold the state. */
@@ -27,7 +27,10 @@ public interface Inspectable {
         return false;
     }
 
-    /** Returns what computes the present {@link CommandHandler#comparedDigest} once, on any thread. */
+    /**
+     * Captures the state, and returns a supplier of its {@link CommandHandler#comparedDigest}, to be called once on any
+     * thread.
+     */
     default LongSupplier freezeDigest() {
         throw new IllegalStateException("the state cannot be frozen");
     }

@@ -3,7 +3,7 @@ package io.muster.inspect;
 import java.nio.ByteBuffer;
 
 /**
- * What a node has stored about the last process of a peer that it has met. It outlasts restarts of both.
+ * What a node stored about a peer when it last met it. The record survives restarts of both nodes.
  *
  * @param directoryId the id of the peer's data directory, or 0 if the node has never met the peer
  * @param starts how often the peer had started with that directory
@@ -16,13 +16,13 @@ public record PeerRecord(long directoryId, long starts, int sharedServices, int 
 
     private static final int BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
 
-    /** Reads an answer, and ignores what a later release appends. */
+    /** Decodes the reply to a {@code TOPIC} request. Ignores any bytes that a later release appends. */
     public static PeerRecord decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new PeerRecord(in.getLong(), in.getLong(), in.getInt(), in.getInt());
     }
 
-    /** Returns this record as an answer. */
+    /** Encodes this record as the reply to a {@code TOPIC} request. */
     public byte[] encode() {
         return ByteBuffer.allocate(BYTES)
                 .putLong(directoryId)

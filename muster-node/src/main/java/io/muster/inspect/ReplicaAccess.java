@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 /** Reads the replicas of one node. Thread-safe. */
 public interface ReplicaAccess {
     /**
-     * Returns a group's status at a cost that does not grow with the state. Its digest covers a large field of a bean
-     * only by its size, and is 0 if the application computes it slowly.
+     * Returns a group's status at a cost that does not grow with the state. The digest in it covers only the size of a
+     * large bean field, and is 0 if the application's own digest is slow.
      */
     ClusterStatus boundedStatus(String group);
 
@@ -27,7 +27,7 @@ public interface ReplicaAccess {
      */
     <T> T read(String group, Consistency level, Duration timeout, BiFunction<List<StateObject>, Long, T> query);
 
-    /** Returns the access that belongs to a node's administration, or nothing for an application's test double. */
+    /** Returns the replica access of a node's {@code Administration}, or empty if that is a test double. */
     static Optional<ReplicaAccess> of(Administration administration) {
         return administration instanceof Provider provider ? Optional.of(provider.replicas()) : Optional.empty();
     }

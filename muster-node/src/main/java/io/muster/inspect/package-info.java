@@ -1,5 +1,5 @@
 /**
- * The access of the management routes to the state of a local replica, and of the services to the records of peers.
+ * Interfaces through which the management routes read a local replica's state, and the services read peer records.
  *
  * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */

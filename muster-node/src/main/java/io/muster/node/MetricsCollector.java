@@ -150,7 +150,7 @@ final class MetricsCollector {
         values.put("muster_release_in_force" + label, release.active() == null ? 0L : 1L);
         values.put("muster_release_standby" + label, standby ? 1L : 0L);
         values.put("muster_release_switch_pending" + label, release.next() == null ? 0L : 1L);
-        // Before the first release, the warning only says why it has not opened.
+        // Ignore a warning while no release is active yet: it only says why the first one has not opened.
         values.put("muster_release_waiting" + label, release.active() != null && release.warning() != null ? 1L : 0L);
     }
 
@@ -196,7 +196,9 @@ final class MetricsCollector {
         return gauges;
     }
 
-    /** Adds one series for each write. A label has no parameter list, whose commas some registries reject. */
+    /**
+     * Adds one series for each write method. The label omits the parameter list, whose commas some registries reject.
+     */
     private static void addWrites(Map<String, Long> values, String metric, String group, List<String> writes) {
         for (String write : writes) {
             String name = write.replaceFirst("\\(.*", "").replaceAll("[^\\w.$-]", "_");

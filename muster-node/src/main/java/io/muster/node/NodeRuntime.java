@@ -208,7 +208,7 @@ final class NodeRuntime implements RunningNode {
         }
         long deadline = parts.environment().nanoTime()
                 + parts.config().shutdownTimeout().toNanos();
-        // The remaining time is for the threads, which must end before the directory is unlocked.
+        // Draining ends early to leave time for the threads, which must end before the directory is unlocked.
         long drained = deadline - (long) (parts.config().shutdownTimeout().toNanos() * (1 - DRAIN));
         health.stopping();
         parts.releases().stop();
@@ -226,13 +226,13 @@ final class NodeRuntime implements RunningNode {
         if (health.failure() == null) {
             // Waits for accepted calls, both local and forwarded.
             await(this::busy, drained);
-            // These two waits have deadlines of their own.
+            // leave() and QuorumHold have their own deadlines, so their time is added to the shutdown deadline.
             long began = parts.environment().nanoTime();
             if (!temporaryMembers.leave()) {
                 new QuorumHold(parts, loop, stoppingPeers, host).await();
             }
             deadline += parts.environment().nanoTime() - began;
-            // A standby may have begun another meanwhile.
+            // A standby may have begun to prepare another release switch meanwhile.
             awaitBriefly(parts.releases()::endPreparations, deadline);
         }
         stopThreads(deadline);

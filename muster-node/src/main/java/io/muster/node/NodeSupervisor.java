@@ -221,8 +221,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     }
 
     /**
-     * Halts a client whose members have given way to another cluster, as after a restore. Its sessions, leases and
-     * knowledge of the log would be wrong there.
+     * Halts this client if its members now belong to another cluster, as after a restore. Its sessions, leases and
+     * knowledge of the log would be wrong in that cluster.
      */
     private void haltIfClusterReplaced(ClientDirectory reports) {
         String other = peerAdmission.asClient().takeOtherCluster();

@@ -299,7 +299,7 @@ final class NodeWiring {
         return new GroupReconciler(factory, table, known, list, storage, application.kinds);
     }
 
-    /** What the threads beside the event loop run. */
+    /** The work loops of the node's threads other than the event loop. */
     private record Duties(
             LogWriter writer, LogMaintenance maintenance, SnapshotWorker snapshots, ApplierPool appliers) {
         NodeLoop.Workers queues() {
@@ -323,7 +323,7 @@ final class NodeWiring {
                 SnapshotWorker.pace(snapshotConfig.throttle()),
                 random.nextLong() >>> 2,
                 snapshotEvents);
-        // A simulation must not depend on its machine.
+        // A simulation uses one processor, so that it does not depend on the machine that runs it.
         int processors = environment.hasSystemThreads() ? Runtime.getRuntime().availableProcessors() : 1;
         ApplierPool appliers = ApplierPool.of(groups, !application.kinds.isEmpty(), processors, () -> {
             ApplyProgress applyProgress = new ApplyProgress(environment::nanoTime);

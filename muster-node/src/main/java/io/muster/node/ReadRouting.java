@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Connects the reads of the application's groups to other nodes: on a client, on a standby and during a turn. */
+/**
+ * Routes the reads of the application's groups to other nodes when this node is a client, is on standby, or is taking
+ * its turn to write a snapshot.
+ */
 final class ReadRouting {
 
     private ReadRouting() {}

@@ -71,7 +71,7 @@ public final class RuntimeFactory implements NodeFactory {
             PeerExtensions peers) {
         prepare(config);
         RunningNode node = new NodeAssembly(config, groups, kinds, schema, environment, storage, peers).start();
-        // A simulated node makes no progress while its caller waits here.
+        // Skip the check in a simulation, where the node makes no progress while its caller waits.
         if (environment.equals(NodeEnvironment.REAL)) {
             StartCheck.await(node, groups.keySet(), environment);
         }
@@ -89,7 +89,7 @@ public final class RuntimeFactory implements NodeFactory {
             return IdentityFile.peek(new ReadOnlyDevice(directory))
                     .map(identity -> identity.owner().nodeId());
         } catch (LogFailedException e) {
-            // The start reads the identity again and reports the failure.
+            // Ignore the failure: starting the node reads the identity again and reports it.
             return Optional.empty();
         }
     }

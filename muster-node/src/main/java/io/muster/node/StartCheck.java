@@ -16,7 +16,7 @@ import java.util.List;
  * finding halts the node with the same message.
  */
 final class StartCheck {
-    /** The texts by which the failure of a recovery shows that the application does not fit its stored data. */
+    /** Phrases in a recovery failure's message that show that the application does not match its stored data. */
     private static final List<String> MISMATCHES =
             List.of("add @Formerly(", "which this build does not know", "it contains a bean ", " may have moved to ");
 

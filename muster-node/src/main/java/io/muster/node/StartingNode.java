@@ -260,7 +260,7 @@ final class StartingNode implements RunningNode {
     public void close() {
         closing = true;
         worker.stop();
-        // The worker owns what it is opening. If it misses the deadline, it closes the node itself.
+        // The worker may be opening the node. If it misses the deadline, it closes that node itself.
         if (!worker.join(assembly.config().shutdownTimeout().toNanos())) {
             LOG.log(
                     Level.WARNING,

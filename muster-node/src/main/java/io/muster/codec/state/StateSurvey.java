@@ -41,7 +41,7 @@ final class StateSurvey implements LiveState.Survey {
     /** The number of values of each field that an inspection examines. */
     static final int INSPECTED_MAX = 10_000;
 
-    /** The number of mutable objects from which a survey takes so long that callers would notice it. */
+    /** The number of mutable objects at which a survey becomes slow enough for callers to notice. */
     private static final int BRIEF_MAX = 50_000;
 
     private final Purpose purpose;
@@ -65,7 +65,7 @@ final class StateSurvey implements LiveState.Survey {
         private int id;
     }
 
-    /** Ends the inspection of a field, or a survey that must be brief. */
+    /** Thrown to end a walk early: an inspection has seen enough of a field, or a time-limited survey is too large. */
     private static final class Enough extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -99,7 +99,10 @@ final class StateSurvey implements LiveState.Survey {
         return new StateSurvey(Purpose.ROLLBACK, states).add(states);
     }
 
-    /** Reports to {@link StateFindings} what a snapshot could not keep of the first values of each field. */
+    /**
+     * Examines up to {@code INSPECTED_MAX} values of each field, and reports to {@link StateFindings} what a snapshot
+     * could not preserve.
+     */
     static void inspect(LiveState state) {
         new StateSurvey(Purpose.INSPECTION, List.of()).add(List.of(state));
     }
@@ -162,7 +165,8 @@ final class StateSurvey implements LiveState.Survey {
         /** The objects that the constructor put into state fields and that are still there. */
         private final Set<Object> kept;
 
-        // For each occurrence, its object (null if its identity does not matter) and its note.
+        // For each occurrence (see {@code Tracker.isOccurrence}), its object, or null if its identity does not matter.
+        // {@code notes} has its note at the same index.
         private final List<@Nullable Identity> occurrences = new ArrayList<>();
         private final List<Note> notes = new ArrayList<>();
 
@@ -172,7 +176,9 @@ final class StateSurvey implements LiveState.Survey {
         private int depth;
         private int visited;
 
-        /** The number of enclosing objects that were seen before. Their parts are not shared by being seen again. */
+        /**
+         * The number of enclosing objects that were visited before. Revisiting their parts does not make those shared.
+         */
         private int repeated;
 
         FieldWalk(LiveState state, int index, Set<Object> kept) {
@@ -246,14 +252,14 @@ final class StateSurvey implements LiveState.Survey {
             } else if (known != null && known.id == 0 && repeated == 0) {
                 known.id = ++ids;
             }
-            // Another reference restores such an object with all its properties.
+            // Report no findings if another reference to the object restores it with all its properties.
             boolean restoredElsewhere = known != null || (kept.contains(target) && !(depth == 0 && value == initial));
             Consumer<String> changes = restoredElsewhere ? finding -> {} : report;
             Note note = container
                     ? valueNotes.ofContainer(unwrapped, initialOf(value, initial), changes)
                     : valueNotes.ofObject(shape, value, changes);
             if (note == Note.NONE && held.getClass() != value.getClass()) {
-                // The tag in the encoding describes the result of the accessor.
+                // The encoded tag describes the accessor's result, so note the form of the field's own container.
                 String form = ContainerForms.of(target);
                 note = form == null ? note : Note.of(0, form);
             }
@@ -341,7 +347,7 @@ final class StateSurvey implements LiveState.Survey {
         };
     }
 
-    /** Returns whether the parts of a shape's values may be occurrences. */
+    /** Returns whether a shape's values may contain occurrences, as defined by {@code Tracker.isOccurrence}. */
     private static boolean hasOccurrences(Shape<?> shape) {
         return switch (shape) {
             case Scalar<?> scalar -> false;

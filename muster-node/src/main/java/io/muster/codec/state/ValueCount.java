@@ -33,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  * order of iteration, so it is the same on all replicas.
  */
 public final class ValueCount {
-    /** The most values in a small value, counting each element, member, key and 32 characters or bytes as one. */
+    /**
+     * The maximum size of a small value. Each element, member and key counts as 1, as does each 32 characters or bytes.
+     */
     static final int SMALL = 20_000;
 
     private static final int BYTES_PER_VALUE = 32;
@@ -56,7 +58,9 @@ public final class ValueCount {
         };
     }
 
-    /** Like {@link #elements}, but also covers atomic arrays, and returns -1 for a queue that would have to count. */
+    /**
+     * Like {@link #elements}, but also covers atomic arrays, and returns -1 for a queue whose {@code size()} is O(n).
+     */
     static int knownSize(Shape<?> shape, @Nullable Object value) {
         return switch (value) {
             case ConcurrentLinkedQueue<?> queue -> -1;
@@ -98,7 +102,7 @@ public final class ValueCount {
             case JsonLikeShape any
             when value instanceof Map<?, ?> map -> all(any, map.keySet(), below) && all(any, map.values(), below);
             case JsonLikeShape any when value instanceof Collection<?> list -> all(any, list, below);
-            // Only encoding a value of these three would tell its size.
+            // These three never count as small, because only encoding a value would tell its size.
             case GraphShape graph -> false;
             case ValueCodecShape foreign -> false;
             case JsonShape json -> false;

@@ -66,11 +66,11 @@ final class ValueNotes {
     }
 
     /**
-     * What the constructor has put into the field of a value.
+     * The initial content of the field that holds a value, as the constructor assigned it.
      *
-     * @param object the object without its wrappers; null if there is none
+     * @param object the initial object without its wrappers; null if there is none
      * @param refillable whether decoding may fill that object, because nothing else can refer to it
-     * @param exact whether this is the constructor's own object, not that of another instance of the class
+     * @param exact whether the object comes from the instance being saved, and not from a sample instance of its class
      */
     record Initial(Wrappers.@Nullable Unwrapped object, boolean refillable, boolean exact) {}
 
@@ -124,7 +124,7 @@ final class ValueNotes {
                 sameClass && !fixed && initial.refillable() && sortsAlike(target, Objects.requireNonNull(model));
         if (refilled) {
             checkComparator(target, Objects.requireNonNull(model), initial.exact(), changes);
-            // A table that has grown in the constructor's object cannot shrink.
+            // A replaced hash table needs a note, because the constructor's table may have grown and cannot shrink.
             boolean replacedTable = initial.exact() && target != model && HashTables.isHashTable(target);
             if (!replacedTable
                     && HashTables.followsFromContent(target)
@@ -138,7 +138,7 @@ final class ValueNotes {
                 && value.names().isEmpty()
                 && Containers.isSorted(target.getClass())
                 && !(sameClass && sortsAlike(target, Objects.requireNonNull(model)))) {
-            // The encoder refuses its comparator.
+            // No note is needed, because the encoder will reject this container's custom comparator.
             return Note.NONE;
         }
         if (form == null) {
@@ -218,7 +218,7 @@ final class ValueNotes {
     private static void checkComparator(Object container, Object model, boolean exact, Consumer<String> changes) {
         Comparator<?> own = Containers.comparator(container);
         Comparator<?> restored = Containers.comparator(model);
-        // Each run of a constructor creates another instance of a composed comparator.
+        // Compare a sample's comparator by class: each run of a constructor creates a new composed comparator.
         if (own != null
                 && restored != null
                 && (exact ? !own.equals(restored) : own.getClass() != restored.getClass())) {
@@ -235,7 +235,7 @@ final class ValueNotes {
         try {
             found = keys.stream().limit(limit).allMatch(keys::contains);
         } catch (RuntimeException | StackOverflowError e) {
-            // The key could be compared when it was added. If it now has a cycle, the encoder reports that.
+            // The key could be hashed and compared when it was added. If it now has a cycle, the encoder reports that.
             found = false;
         }
         if (!found) {

@@ -6,10 +6,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a component or a variant that one of Muster's stored types has gained after a release. While such a component
- * is null, zero or false, its record has the bytes and the digest that it had without the component.
+ * Marks a record component or sealed subclass that was added to one of Muster's stored types after a release. While
+ * such a component is null, zero or false, its record has the same bytes and digest as without the component.
  *
- * <p>An older node discards an added component, and halts when it reads an added variant. Write either only once the
+ * <p>An older node discards an added component, and halts when it reads an added subclass. Write either only once the
  * cluster has reached the version given by {@link #level}.
  */
 @Retention(RetentionPolicy.RUNTIME)

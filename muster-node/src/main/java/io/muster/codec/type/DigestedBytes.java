@@ -2,7 +2,10 @@ package io.muster.codec.type;
 
 import io.muster.codec.msgpack.Digests;
 
-/** An immutable value whose {@link io.muster.spi.ValueCodec} stores fixed bytes, and which remembers their digest. */
+/**
+ * An immutable value that caches the digest of its encoded bytes. Its {@link io.muster.spi.ValueCodec} must always
+ * produce the same bytes for it.
+ */
 public abstract class DigestedBytes {
     /**
      * The minimum length, in bytes, of an encoded value whose hash is cached. Hashing a shorter value is cheaper than a

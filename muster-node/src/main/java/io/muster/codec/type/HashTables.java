@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the iteration order of hash tables. It depends on the number of buckets, which never shrinks and therefore does
- * not follow from the content.
+ * Preserves the iteration order of hash tables across a restore. The order depends on the number of buckets, which
+ * never shrinks and therefore cannot be derived from the content.
  */
 public final class HashTables {
     private static final int DEFAULT_CAPACITY = 16;
@@ -60,12 +60,12 @@ public final class HashTables {
     /** Returns whether a new table that is filled in the iteration order of a container gets the same order. */
     public static boolean followsFromContent(Object container) {
         if (container.getClass() == Hashtable.class) {
-            // It inserts at the start of a bucket.
+            // Hashtable inserts at the start of a bucket, so refilling reverses each bucket.
             return false;
         }
         int capacity = capacity(container);
         long usual = DEFAULT_CAPACITY;
-        // A ConcurrentHashMap reorders a bucket when it grows.
+        // Allow for growth, except in a ConcurrentHashMap, which reorders a bucket when it grows.
         while (!isConcurrent(container) && keys(container).size() > usual / 4 * 3) {
             usual *= 2;
         }
@@ -93,7 +93,8 @@ public final class HashTables {
             }
             target.clear();
             if (target.getClass() == HashMap.class && content.size() > capacity * 3L / 4) {
-                // Only the compute methods leave a table this full. They insert at the start of a bucket.
+                // Only the compute methods leave a table this full. They insert at the start of a bucket, so go in
+                // reverse.
                 List<Object> keys = new ArrayList<>(content.keySet());
                 keys.reversed().forEach(key -> target.computeIfAbsent(key, absent -> ""));
             }
@@ -107,7 +108,7 @@ public final class HashTables {
         }
     }
 
-    /** Returns the number of keys that overflows a table of half the capacity. */
+    /** Returns the number of dummy keys that make a hash table grow to {@code capacity} buckets. */
     private static long placeholders(int capacity) {
         return capacity * 3L / 8 + 1;
     }
@@ -137,7 +138,7 @@ public final class HashTables {
 
         @Override
         protected @Nullable Object replaceObject(Object object) {
-            // The keys and values follow the capacity, and need not be serializable.
+            // Replace the keys and values, which follow the capacity, by null: they need not be serializable.
             return capacity == 0 ? object : null;
         }
     }

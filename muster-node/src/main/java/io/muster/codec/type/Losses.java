@@ -34,7 +34,7 @@ public final class Losses implements AutoCloseable {
     private final @Nullable Losses outer = CURRENT.get();
     private final boolean acceptsRenames;
     private boolean inspectsJson;
-    // Almost every command loses nothing, and should not pay for a set.
+    // The lost members. The set is allocated on the first loss, because almost every command has none.
     private Set<String> names = Set.of();
     private boolean warns;
 
@@ -42,7 +42,7 @@ public final class Losses implements AutoCloseable {
         this.acceptsRenames = acceptsRenames;
     }
 
-    /** Starts to record. Decoding fails for the same data as it does otherwise, but logs no warning. */
+    /** Starts recording losses. Decoding rejects the same data as usual, but logs no warnings. */
     public static Losses record() {
         return open(new Losses(false));
     }
@@ -70,7 +70,7 @@ public final class Losses implements AutoCloseable {
         return inspectsJson;
     }
 
-    /** Starts to record, and leaves decoding as it is otherwise, including its warnings. */
+    /** Starts recording losses. Decoding behaves as usual, and still logs its warnings. */
     public static Losses observe() {
         Losses losses = new Losses(false);
         losses.warns = true;

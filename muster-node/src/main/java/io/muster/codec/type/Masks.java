@@ -74,7 +74,7 @@ public final class Masks {
                         .collect(Collectors.joining());
     }
 
-    /** Returns the description of a sensitive parameter, at {@code index} of a method's {@code count}. */
+    /** Returns the stored description of a sensitive parameter, at {@code index} among {@code count} parameters. */
     public static String ofParameter(String method, String name, int index, int count) {
         return "p " + hash(method) + " " + hash(name) + " " + index + " " + count;
     }

@@ -21,7 +21,7 @@ public record Resolved(Class<?> raw, List<Resolved> arguments) {
     /** The maximum nesting of type arguments. A recursive generic class could otherwise expand infinitely. */
     private static final int NESTING_MAX = 16;
 
-    /** Thrown when a type cannot be fully resolved; caught within this package. */
+    /** Thrown when a type cannot be fully resolved. The codec catches it and reports a problem. */
     public static final class OpenTypeException extends Exception {
         private static final long serialVersionUID = 1L;
 

@@ -50,7 +50,7 @@ public final class Wrappers {
         }
     }
 
-    /** Returns whether one of some named wrappers is unmodifiable. */
+    /** Returns whether any of the named wrappers is unmodifiable. */
     public static boolean areReadOnly(List<String> names) {
         return !names.isEmpty() && names.stream().anyMatch(name -> name.startsWith("Unmodifiable"));
     }
@@ -87,7 +87,9 @@ public final class Wrappers {
                 target -> type.isInstance(target) ? wrap.apply(type.cast(target)) : target);
     }
 
-    /** Wraps an object. A wrapper that does not fit its type is left out. */
+    /**
+     * Wraps an object in the named wrappers, which are listed outermost first. Skips any that does not fit its type.
+     */
     public static Object wrap(Object target, List<String> names) {
         Object wrapped = target;
         for (String name : names.reversed()) {
@@ -107,8 +109,8 @@ public final class Wrappers {
     }
 
     /**
-     * Removes the wrappers of an object. A wrapper stays if its target has a serial proxy, as an immutable collection
-     * and an {@code EnumSet} have.
+     * Removes the wrappers of an object. A wrapper stays if the object that it wraps is serialized through a proxy, as
+     * immutable collections and {@code EnumSet} are.
      */
     public Unwrapped unwrap(Object value) {
         if (!isWrapper(value)) {

@@ -39,12 +39,12 @@ public final class ZonedTimes {
 
     private ZonedTimes() {}
 
-    /** Returns the zone with an id. If this JDK lacks it, only {@link ZoneId#getRules} fails. */
+    /** Returns the zone with the given id, even if this JDK lacks it. Only {@link ZoneId#getRules} then fails. */
     public static ZoneId zone(String id) {
         try {
             return ZoneId.of(id);
         } catch (ZoneRulesException unknown) {
-            // Every name in the time zone database begins with a capital.
+            // Reject an id that cannot be in the time zone database, where every name begins with a capital.
             if (!Character.isUpperCase(id.charAt(0))) {
                 throw unknown;
             }
@@ -84,8 +84,8 @@ public final class ZonedTimes {
     }
 
     /**
-     * Throws if a write has failed because it has used a stored zone that this JDK lacks. Such a failure is no result,
-     * because other replicas may know the zone.
+     * Throws if a write failed because it used a stored zone that this JDK lacks. Such a failure must not become the
+     * write's result, because other replicas may know the zone.
      *
      * @throws MalformedValueException with {@link MalformedValueException#isLocal} true
      */
@@ -97,7 +97,10 @@ public final class ZonedTimes {
         }
     }
 
-    /** Only a zone from {@link #zone} fails there. One that the write looks up by its id fails as it always has. */
+    /**
+     * Returns whether {@code getRules} threw the exception, which happens only for an unknown zone from {@link #zone}.
+     * An unknown zone that the write itself looks up by id remains an ordinary failure.
+     */
     private static boolean usesUnknownZone(Throwable thrown) {
         return thrown instanceof ZoneRulesException
                 && Arrays.stream(thrown.getStackTrace())

@@ -56,7 +56,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
         this.budget = budget;
     }
 
-    /** Returns an excerpt that cuts no value that can be saved. */
+    /** Returns an excerpt whose limits are so high that it truncates no value that can be saved. */
     static Excerpt uncut() {
         return new Excerpt(Integer.MAX_VALUE, Integer.MAX_VALUE, 2 * Packer.DEPTH_MAX, Integer.MAX_VALUE);
     }
@@ -129,7 +129,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
         return switch (shape) {
             case JsonShape json -> value(JsonLikeShape.INSTANCE, new JsonView(Masks.NONE).tree(json, value, false));
             case JsonLikeShape any -> untyped(value);
-            // The members of these two are unknown, and some may be sensitive.
+            // Hide these two kinds of value: their members are unknown, and some may be sensitive.
             case GraphShape graph -> OPAQUE;
             case ValueCodecShape foreign -> OPAQUE;
             default -> scalar(value);
@@ -148,7 +148,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     }
 
     private Object scalar(Object value) {
-        // The services keep the application's encoded values in byte arrays.
+        // Show only the length of a byte array, because the services keep encoded application values in them.
         Object shown = value instanceof byte[] bytes ? "(" + bytes.length + " bytes)" : JsonScalars.show(value);
         String text = shown.toString();
         budget -= Math.min(text.length(), textMax);
@@ -202,7 +202,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
             pairs.add(Arrays.asList(value(key, entry.getKey()), value(inner, entry.getValue())));
         }
         Object shown = JsonView.byKey(pairs);
-        // Keys that are cut or not shown may be equal.
+        // Fall back to a list of pairs if truncated or hidden keys have collided.
         return shown instanceof Map<?, ?> object && object.size() < pairs.size() ? pairs : shown;
     }
 }

@@ -31,9 +31,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live value of one state field, as entries with masked JSON. A map has its own keys, an element of a set is its
- * own key, and any other element has its position. A field without elements, or a sensitive one, is one entry without
- * a key. Reading never changes the value.
+ * Presents the live value of one state field as key-value entries in masked JSON. The key is the map key for a map, the
+ * element itself for a set, and the position for any other collection or array. A field without elements, or a
+ * sensitive one, is one entry without a key. Reading never changes the value.
  */
 public final class FieldView {
     /** The most entries in a page, and the most elements that a look-up shows of each collection. */
@@ -174,7 +174,7 @@ public final class FieldView {
                 || map instanceof SortedMap
                 || map instanceof ConcurrentHashMap;
         if (!plainGet) {
-            // It may be, or wrap, a LinkedHashMap in access order, which a get would reorder on this replica alone.
+            // Scan instead of calling get, which would reorder an access-ordered LinkedHashMap on this replica alone.
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 if (Objects.equals(key, entry.getKey())) {
                     return Optional.of(entry);

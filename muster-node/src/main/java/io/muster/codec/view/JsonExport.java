@@ -23,8 +23,8 @@ import java.util.Map;
 /**
  * The fields of a bean at one moment, which can be written as a JSON object while the bean changes.
  *
- * <p>It captures what {@link Frozen} does: only the references of a large collection of immutable elements, and
- * nothing of a {@link LargeMap} of them. Everything else is written to a spool at once.
+ * <p>Like {@link Frozen}, it copies only the references of a large collection of immutable elements, and merely freezes
+ * a {@link LargeMap} of them. Everything else is written at once to a temporary stream, the spool.
  */
 public final class JsonExport {
     private static final int BUFFER_BYTES = 64 << 10;
@@ -33,7 +33,7 @@ public final class JsonExport {
         void write(JsonWriter to) throws IOException;
     }
 
-    /** A collection that is written later, after so many bytes of the spool. */
+    /** A collection whose JSON is written later, and inserted at byte {@code position} of the spool. */
     private record Deferred(long position, int depth, Content content) {}
 
     private final List<Deferred> deferred = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class JsonExport {
     /**
      * Captures the fields of an object, which must not change meanwhile.
      *
-     * @param spool receives the part that cannot wait, with sensitive values masked
+     * @param spool receives the JSON that cannot be deferred, with sensitive values masked
      * @throws NotEncodableException if a value is nested too deeply
      */
     public static JsonExport capture(StateObject object, OutputStream spool) throws IOException {
@@ -107,7 +107,7 @@ public final class JsonExport {
         }
     }
 
-    /** Writes what cannot wait, and keeps the rest. */
+    /** Writes JSON to the spool, except for large collections of immutable elements, which it defers. */
     private final class Capture extends JsonWriter {
         private final Writer text;
 

@@ -30,7 +30,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON forms of the types without components. */
+/** The JSON forms of scalar types, such as numbers, strings and times. */
 final class JsonScalars {
     private static final Map<Class<?>, Form> FORMS = new HashMap<>();
 

@@ -28,7 +28,10 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     private final Writer out;
     /** The mutable objects that enclose the current value. */
     private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
-    /** The objects written since the current line has met a cycle. Following every path could take for ever. */
+    /**
+     * The objects written since a cycle was found in the current line, or null. Each is written only once, because
+     * following every path could take forever.
+     */
     private @Nullable Set<Object> written;
 
     private int depth;
@@ -141,7 +144,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         return pairs(key, inner, map, hasNames(key, map));
     }
 
-    /** Writes a map as an object if its keys can be {@code names}, and otherwise as an array of pairs. */
+    /** Writes a map as a JSON object if {@code names} is true, and otherwise as an array of pairs. */
     Writer pairs(Shape<?> key, Shape<?> inner, Map<?, ?> map, boolean names) throws IOException {
         out.write(names ? '{' : '[');
         boolean first = true;
@@ -169,7 +172,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         }
     }
 
-    /** Begins an element, or a field at depth 0. */
+    /** Writes the separator before an element or field: a comma unless it is the first, and a line break at depth 0. */
     final void separate(boolean first) throws IOException {
         out.write(first ? "" : ",");
         if (depth == 0) {

@@ -132,7 +132,7 @@ final class GroupRegistrar {
             // Only unlisted names are checked: a created group can be deleted even if a static group now has its name.
             requireFreeName(name);
         }
-        // A create command may be in flight. Deleting id 0 either finds its group or invalidates the command.
+        // If the name is unlisted, a create may be in flight. Deleting id 0 finds its group or invalidates it.
         int id = known == null
                 ? ask(name, new GroupCatalog.Delete(name, 0), deadline).id()
                 : known.id();

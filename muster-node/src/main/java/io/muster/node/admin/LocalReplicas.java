@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
 final class LocalReplicas implements ReplicaAccess {
     private final NodeComponents parts;
 
-    /** The keys are weak, so the entry of a deleted group goes with it. */
+    /** The bounded digest of each group. The keys are weak, so that the entry of a deleted group is collected. */
     private final Map<GroupStateMachine, BoundedDigest> digests = Collections.synchronizedMap(new WeakHashMap<>());
 
     LocalReplicas(NodeComponents parts) {
@@ -54,7 +54,7 @@ final class LocalReplicas implements ReplicaAccess {
         LocalGroup group = parts.table().require(name);
         ReplicaInspection.requireState(group);
         return group.handle().read(level, timeout, () -> {
-            // A switch of the release may have happened during the wait.
+            // Check again, because the group may have switched releases during the wait.
             ReplicaInspection.requireState(group);
             return query.apply(objects(group), group.state().applied());
         });

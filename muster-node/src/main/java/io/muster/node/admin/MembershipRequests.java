@@ -304,7 +304,10 @@ public final class MembershipRequests {
         return adminRequest.changes().contains(own) && hasLeft(localGroup);
     }
 
-    /** Returns whether a group's applier may stop for long. A change of members must not wait for it. */
+    /**
+     * Returns whether a group runs application code. Its applier may then stall for a long time, so a membership change
+     * must not wait for it.
+     */
     private static boolean runsApplication(LocalGroup localGroup) {
         return !localGroup.handle().name().startsWith("muster-");
     }

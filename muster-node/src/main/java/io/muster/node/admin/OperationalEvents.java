@@ -28,7 +28,7 @@ final class OperationalEvents implements StorageObserver {
 
     @Override
     public void snapshotFailed(int group, Exception cause) {
-        // The message may quote the state, which a monitor must not see.
+        // Omit the exception's message: it may quote the state, which a monitoring client must not see.
         String reason = NodeCodes.NO_SNAPSHOT + " the snapshot failed with "
                 + cause.getClass().getName() + ": see the node's log";
         publish(group, (name, term) -> new ClusterEvent.SnapshotFailed(name, term, node, reason));

@@ -71,7 +71,7 @@ final class ReplicaInspection {
         if (from < 0) {
             throw new IllegalArgumentException("from is " + from + ": use an index, or 0 for the last entries");
         }
-        // Taken first, so that no entry is shown as committed and then replaced.
+        // Read the commit index before the entries, so that no entry is shown as committed and then replaced.
         long commit = Math.min(group.status().commit(), group.status().durable());
         Stored stored = read(from, limit);
         List<Administration.LogEntry> shown = new ArrayList<>();

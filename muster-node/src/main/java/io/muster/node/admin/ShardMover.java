@@ -140,7 +140,7 @@ public final class ShardMover {
                 .filter(member -> !wanted.containsKey(member.key()))
                 .forEach(member ->
                         changes.add(MemberChange.remove(MemberInfo.of(member).id())));
-        // A leader that is removed hands over by itself when the change is committed.
+        // No leadership transfer is needed: a removed leader hands over by itself once the change is committed.
         return changes.isEmpty() ? null : AdminRequest.members(changes);
     }
 
@@ -191,7 +191,7 @@ public final class ShardMover {
             LeaderReport report = group.driver().placement().report();
             boolean mayHold = group.driver().placement().placed()
                     && (report.leader() == 0 || report.members().member(key) != null);
-            // A removed node can only return empty, and its replica may be the one that the shard waits for.
+            // A removed node can rejoin only without its data, and the shard may be waiting for its replica.
             if (mayHold && lacksQuorum(name, group)) {
                 throw impossible(
                         NodeCodes.SHARD_LOST_MAJORITY,
@@ -212,7 +212,9 @@ public final class ShardMover {
         }
     }
 
-    /** The last report may still name a leader that has lost its majority since. */
+    /**
+     * Returns whether a shard has no leader with a quorum. Its last report may still name a leader that has lost it.
+     */
     private boolean lacksQuorum(String name, LocalGroup shard) {
         ClusterStatus seen = parts.view().glance(name, shard.driver().snapshot(), shard.state(), now());
         return seen.leaderId() == null || seen.inMinority();

@@ -41,10 +41,10 @@ public final class TemporaryMembers {
     private static final Duration ATTEMPT = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /** The election timeouts after which the leader removes a temporary member that it does not reach. */
+    /** The number of election timeouts after which the leader removes an unreachable temporary member. */
     private static final int SILENT_TIMEOUTS = 20;
 
-    /** The election timeouts without a quorum after which a stopping member no longer tries to leave. */
+    /** The number of election timeouts without a quorum after which a stopping member no longer tries to leave. */
     private static final int LEADERLESS_TIMEOUTS = 2;
 
     private final NodeComponents parts;
@@ -86,7 +86,7 @@ public final class TemporaryMembers {
         if (parts.config().client()) {
             return;
         }
-        // Also without the key, which a rolling restart gives to one node after the other.
+        // Serve even if muster.members.permanent is not set here: a rolling restart sets it on one node at a time.
         requests.serve(TOPIC, id -> new CompletableFuture<byte[]>()
                 .completeAsync(() -> remove(new String(id, StandardCharsets.UTF_8)), task -> host.system()
                         .execute("muster-leave", task)));
@@ -112,8 +112,8 @@ public final class TemporaryMembers {
         }
         List<LocalGroup> groups = parts.table().commonGroups();
         boolean leads = parts.view().leadingTerm(groups.getFirst().driver().snapshot(), host.nanoTime()) > 0;
-        // An interrupted removal may have left the member in some groups only.
-        // Followers measure the time too, so that a new leader does not start it again.
+        // Search all groups, because an interrupted removal may have left the member in only some. Followers time the
+        // silence too, so that a new leader does not restart the wait.
         long now = host.nanoTime();
         quorumAt = parts.view().quorum(groups.getFirst().driver().snapshot(), now) ? now : quorumAt;
         List<String> silent = now - quorumAt > LEADERLESS_TIMEOUTS * election.toNanos()
@@ -146,7 +146,7 @@ public final class TemporaryMembers {
         return parts.view().glance(group.handle().name(), group.driver().snapshot(), group.state(), host.nanoTime());
     }
 
-    /** Has this stopping node removed from the cluster if it is a temporary member, and returns whether it has left. */
+    /** Asks a permanent member to remove this stopping node, if it is temporary. Returns whether it has left. */
     public boolean leave() {
         if (!PermanentMembers.isTemporary(parts.config())) {
             return false;
@@ -179,7 +179,7 @@ public final class TemporaryMembers {
                 if (problem.isEmpty()) {
                     break;
                 }
-                // This node moves no more shards, so a refusal that names its replicas is final.
+                // Give up if the refusal is due to this node's shard replicas, because a stopping node moves no shards.
                 deadline = problem.contains(NodeCodes.NODE_HOLDS_SHARDS) ? now : deadline;
                 host.sleep(PAUSE);
             } catch (InterruptedException e) {

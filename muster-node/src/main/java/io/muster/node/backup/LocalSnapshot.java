@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of a replica on this node. Its open reader pins it, so a slow destination does not delay compaction. */
+/**
+ * A snapshot of a replica on this node. An open reader keeps the snapshot available, so a slow backup destination does
+ * not delay log compaction.
+ */
 final class LocalSnapshot implements GroupSnapshot {
     private final BackupCall call;
     private final LocalGroup group;

@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines the initial voters when only addresses are configured, by asking each address for its node id.
  *
- * <p>No cluster forms before every configured address has answered. With discovery, exactly
- * {@code muster.bootstrap.expect} nodes must answer, and each must have counted as many. So an empty DNS answer never
- * forms a cluster of one, and surplus nodes never form two clusters. A node counts itself only once it is listed, so at
- * most one set has the expected size. Silent addresses may be stale; they delay formation only briefly if they are
- * fewer than those that answer.
+ * <p>No cluster forms before every configured address has answered. With discovery, exactly {@code
+ * muster.bootstrap.expect} nodes must answer, and each must report that it has found the same number. So an empty DNS
+ * answer never forms a cluster of one, and surplus nodes never form two clusters. A node counts itself only once
+ * discovery lists it, so at most one set has the expected size. Addresses that do not answer may be stale; they delay
+ * formation only briefly if they are fewer than those that answer.
  *
  * <p>Not thread-safe.
  */

@@ -102,7 +102,7 @@ public final class RestoreFormation implements StartupPhase {
             return Optional.empty();
         }
         offer(RestoreOffer.Stage.RESTORES);
-        // A node that starts during a long restore must still get an answer.
+        // Keep polling the transport, so that a node that starts during a long restore gets an answer.
         backup.unpack(rules.newCluster(backup, random), () -> transport.poll(0, this));
         return Optional.of(
                 NodeStorage.Origin.bootstrapping(rules.voters(), config.node().clusterName()));

@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 /**
  * The rules by which the nodes of one peer list agree on a cluster that is restored from a backup.
  *
- * <p>Its id shares the high half with the id that the same peers compute for an empty cluster. An empty node therefore
- * recognizes it in a handshake and joins it. Its members reject the empty cluster as abandoned, which makes that
- * cluster's nodes unready. The low half has 32 bits of the backup's checksum and 32 random bits.
+ * <p>The high half of the restored cluster's id is that of the id that the same peers compute for an empty cluster. An
+ * empty node therefore recognizes the restored cluster in a handshake and joins it. The members of the restored cluster
+ * reject the empty cluster as abandoned, which makes the empty cluster's nodes unready. The low half of the id has 32
+ * bits of the backup's checksum and 32 random bits.
  *
  * @param voters the ids in {@code muster.peers}, and this node's
  */
@@ -64,7 +65,7 @@ public record RestoredCluster(MusterConfig config, InitialVoters voters) {
     public boolean restoreAtOnce(
             StagedBackup backup, ClusterId own, Supplier<Map<String, ClusterId>> survey, RandomGenerator random) {
         if (own.known() && !backup.isInterrupted()) {
-            // A crash between joining and deleting the file leaves both.
+            // Data and backup may coexist after a crash between joining the restored cluster and deleting the file.
             if (!isFrom(backup, own)) {
                 throw refused(
                         backup,

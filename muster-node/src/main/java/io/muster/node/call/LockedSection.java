@@ -21,7 +21,7 @@ public final class LockedSection {
     private static final ThreadLocal<@Nullable LockedSection> CURRENT = new ThreadLocal<>();
 
     private final Thread owner = Thread.currentThread();
-    // Almost every query defers nothing, and should not pay for a list.
+    // The calls to send when the section ends. The list is allocated lazily, because few queries defer a call.
     private List<Runnable> deferred = List.of();
     private int depth;
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Replicas keep a result until it has reached the caller, so each command carries the lowest sequence number that is
  * still unanswered.
  *
- * <p>At most {@value #WINDOW} numbers lie between that one and the newest. If a hung call exhausts the window, the node
- * opens a new session and the old one expires. Thread-safe.
+ * <p>At most {@value #WINDOW} numbers lie between the lowest unanswered one and the newest. If a hung call exhausts
+ * this window, the node opens a new session and the old one expires. Thread-safe.
  */
 public final class NodeSession {
     /**

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * The reason for which a leader refuses a forwarded call. The reply carries its number, and the leader's message for
  * people to read.
  *
- * <p>Older nodes send no number and recognize a refusal by its message. So the messages must keep the start and the
- * phrase that each constant names. A node reads a number that it does not know in the same way.
+ * <p>Older nodes send no number and recognize a refusal by its message. So each message must keep the prefix and the
+ * phrase that its constant names. A node that receives an unknown number also falls back on the message.
  */
 public enum RefusalCode {
-    // A more specific constant precedes the general one with the same start.
+    // The order matters: of two constants with the same message prefix, the more specific one comes first.
     UNKNOWN_COMMAND(1, NotReadyException.CODE, RefusalCode.UNKNOWN_COMMAND_PHRASE),
     KEYS_FULL(2, OverloadedException.CODE, RefusalCode.KEYS_FULL_PHRASE),
     OVERLOADED(3, OverloadedException.CODE, ""),
@@ -55,7 +55,7 @@ public enum RefusalCode {
     /** The phrase in the message of {@link #UNKNOWN_COMMAND}. */
     static final String UNKNOWN_COMMAND_PHRASE = "runs a version that does not know ";
 
-    /** The beginning of the name of the limit in {@link #KEYS_FULL}. */
+    /** The prefix of {@code OverloadedException.limit()} that identifies a {@link #KEYS_FULL} refusal. */
     public static final String KEYS_FULL_PHRASE = "the table of idempotency keys";
 
     private final int number;
@@ -127,7 +127,10 @@ public enum RefusalCode {
         return new Call.Reply(group, token, outcome, number, Payload.wrap(message.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Returns whether a write fails at once. A retry would not pass soon, and later writes would wait behind it. */
+    /**
+     * Returns whether this refusal fails a write without a retry. A retry would not succeed soon, and later writes
+     * would wait behind it.
+     */
     public boolean isFinal() {
         return switch (this) {
             case UNKNOWN_COMMAND, KEYS_FULL, NOT_ENCODABLE, TOO_LARGE, VOIDED, REPEATED -> true;
@@ -135,7 +138,7 @@ public enum RefusalCode {
         };
     }
 
-    /** Returns the exception for a caller. It quotes {@code message} after the words {@code source}. */
+    /** Returns the exception to give to the caller. Its text is {@code source} followed by {@code message}. */
     public MusterException exception(String source, String message, @Nullable CommandId id, Duration election) {
         String quoted = source + message;
         String detail = message.startsWith(start) ? message.substring(start.length()) : message;

@@ -61,9 +61,7 @@ public final class RefusalMapper {
                 id);
     }
 
-    /**
-     * Returns the exception for a write that was voided for a reason, or that is malformed if the reason is empty.
-     */
+    /** Returns the exception for a voided write, or for a malformed one if {@code reason} is empty. */
     public static MusterException rejected(byte[] reason, @Nullable CommandId id) {
         if (reason.length > 0) {
             return new VoidedWriteException(

@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the voided writes of one group, so that their repetitions do not stop the group again and again.
  *
- * <p>One failure proves little, because the heap may have been full. A command is refused from its second failure on.
- * Other arguments for the same write are refused only when its failures have delayed the group's callers, and only if
- * they are at least as large as the smallest that failed. A refusal lasts twice as long as the one before. Thread-safe.
+ * <p>One failure proves little, because the heap may have been full, so a command is refused only after its second
+ * failure. Calls of the same write method with other arguments are refused only if its failures have delayed the
+ * group's callers, and only if they are at least as large as the smallest that failed. Each period of refusal lasts
+ * twice as long as the one before. Thread-safe.
  */
 public final class RepeatedWrites {
 
@@ -38,7 +39,7 @@ public final class RepeatedWrites {
 
     private final CommandHandler handler;
     private final LongSupplier nanoTime;
-    // The keys are the hashes of commands, and the names of writes. The oldest is first.
+    // The failures by command hash and by the name of the write method, oldest first.
     private final Map<Object, Failures> known = new LinkedHashMap<>();
     private long recorded;
     private volatile boolean refuses;
@@ -53,7 +54,8 @@ public final class RepeatedWrites {
      * Records that a write is being voided. Does nothing if it was recorded before.
      *
      * @param delayMillis how long ago the write was appended
-     * @param endless whether the write did not return, which costs too much to try again
+     * @param endless whether the write never returned; it is then refused after one failure, because a retry costs too
+     *     much
      */
     public synchronized void record(Entry entry, String reason, long delayMillis, boolean endless) {
         if (entry.index() > recorded && entry.kind() == EntryKind.COMMAND) {

@@ -7,15 +7,15 @@ import io.muster.NotReadyException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The refusal of a write that the release of some member cannot apply. Its class tells {@link RefusalCode} that no
- * retry will pass soon.
+ * The refusal of a write that some member's release cannot apply. {@link RefusalCode} recognizes this class as a
+ * refusal for which no retry will succeed soon.
  */
 public final class UnknownCommandException extends NotReadyException {
     private static final long serialVersionUID = 1L;
 
     private final NotReadyException plain;
 
-    /** Creates the refusal. Older nodes recognize it by the words that stand between {@code who} and {@code what}. */
+    /** Creates the refusal. Older nodes recognize it by the fixed phrase between {@code who} and {@code what}. */
     public UnknownCommandException(String who, String what, @Nullable CommandId id) {
         this(who + " " + RefusalCode.UNKNOWN_COMMAND_PHRASE + what, id);
     }
@@ -25,7 +25,10 @@ public final class UnknownCommandException extends NotReadyException {
         plain = new NotReadyException(phase(), text, id);
     }
 
-    /** Returns a refusal as callers get it. They may record the name of its class, which must be that of the API. */
+    /**
+     * Converts a refusal of this internal class to a plain {@code NotReadyException}, and returns any other unchanged.
+     * Callers may record the exception's class name, so it must be an API class.
+     */
     public static MusterException forCaller(MusterException refusal) {
         return refusal instanceof UnknownCommandException unknown ? unknown.plain : refusal;
     }

@@ -3,8 +3,9 @@ package io.muster.node.call;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a leader when a write would be skipped or could not be answered because of a release. It only keeps such writes
- * out of the log; the replicas decide again when they apply an entry. Thread-safe.
+ * Tells a leader to hold back writes that, because of the state of the group's releases, would be skipped or could not
+ * be answered. It only keeps such writes out of the log; the replicas decide again when they apply an entry.
+ * Thread-safe.
  */
 public interface WriteGate {
 

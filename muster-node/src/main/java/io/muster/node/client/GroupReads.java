@@ -272,7 +272,7 @@ public final class GroupReads {
             try {
                 return readLocally(options, seen, query);
             } catch (NoLocalStateException e) {
-                // A switch has begun or ended meanwhile.
+                // A release switch has begun or ended meanwhile, so pass the read to the router.
             }
         }
         return SessionGroup.route(remote, options, seen, query, () -> readLocally(options, seen, query));

@@ -17,10 +17,10 @@ public interface ReadRouter {
     boolean isAlwaysRemote();
 
     /**
-     * Runs a read on a replica, or on this node once it is one.
+     * Runs a read on another node's replica, or on this node if it starts to serve the state meanwhile.
      *
      * @param seen the highest index that the client's session has seen, or a negative number without a session
-     * @param onIndex receives the index of the state that answered, unless {@code local} did
+     * @param onIndex receives the log index of the state that answered; it is not called if {@code local} answered
      * @param local runs the read on this node's state
      * @throws NotReadyException if no replica answers in time
      */

@@ -182,9 +182,9 @@ public final class Readiness {
     }
 
     /**
-     * Returns whether the shard may have dropped this node's lost replica and cannot lose another voter. Placement
-     * removes a lost replica before it adds one. The wait is limited, because the shard may be that small for another
-     * reason.
+     * Returns whether to stay unready because the shard may have dropped this node's lost replica and cannot afford to
+     * lose another voter. Placement removes a lost replica before it adds a new one. The wait is limited, because the
+     * shard may have few voters for another reason.
      */
     private boolean awaitsReplacement(LeaderReport report, GroupStateMachine state, long now) {
         PeerAdmission admission = context.peerAdmission();
@@ -209,8 +209,9 @@ public final class Readiness {
     }
 
     /**
-     * Checks that a node without a state reaches a replica that would serve its calls. A write needs one that can
-     * lead, and a leader that has stopped does not hand over.
+     * Returns why a node without state is not ready, or null if it reaches a replica that would serve its calls. A
+     * leader that has stopped applying also makes the node unready, because writes need a leader and such a leader does
+     * not hand over.
      */
     private @Nullable Reason ofReplicas(PublishedStatus seen, GroupStateMachine state, long now) {
         List<Membership.Member> reached = seen.members().members().stream()

@@ -136,7 +136,7 @@ final class SessionGroup implements Group {
     static <T extends @Nullable Object> T route(
             ReadRouter router, ReadOptions options, long seen, Supplier<T> query, Supplier<T> local) {
         if (options.level() == Consistency.SESSION && seen == GroupReads.NO_SESSION) {
-            // Fails with the usual message.
+            // The local read throws the usual exception for a SESSION read without a session.
             return local.get();
         }
         return query instanceof RecordingQuery<T> recording

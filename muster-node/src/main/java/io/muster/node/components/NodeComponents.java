@@ -62,7 +62,7 @@ public record NodeComponents(
         return table.all();
     }
 
-    /** Refuses an operation of administration on a client. */
+    /** Throws if this node is a client, because only members perform administrative operations. */
     public void requireMember() {
         if (config.client()) {
             throw new ServiceException(

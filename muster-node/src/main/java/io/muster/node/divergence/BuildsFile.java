@@ -64,7 +64,7 @@ public final class BuildsFile {
         return (int) sum.getValue();
     }
 
-    /** Returns the history of a group. That of a group created at run time is not stored. */
+    /** Returns the build history of a group. None is stored for a group created at run time. */
     public synchronized ReplicaBuilds of(int group) {
         return group < 0 ? ReplicaBuilds.none() : groups.computeIfAbsent(group, any -> new ReplicaBuilds(this::save));
     }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param results rolling hash of the results after {@code from}
  * @param state digest of the state, null if the replica skipped it to save time
  * @param trail two bytes of the rolling hash for each entry after {@code from}; null unless a difference was seen
- * @param portable like {@code results}, but without empty members; null if the replica does not know its build
+ * @param portable like {@code results}, but ignoring empty fields of results; null if the replica does not know its
+ *     build
  */
 record Checkpoint(
         long index,

@@ -47,7 +47,7 @@ final class CheckpointExchange {
     void publish(CheckpointHistory.Own own, Membership members) {
         for (Membership.Member member : members.members()) {
             if ((differingPeers.contains(member.key()) || dispute.isOpen()) && rollout.runsSameBuild(member.key())) {
-                // The peer may have been repaired or restarted. A trail makes it send the digest that proves this.
+                // The peer may have been repaired or restarted. Sending it a trail makes it reply with a state digest.
                 explain(own, member.key(), false);
             } else if (member.key() != self) {
                 send(member.key(), own.checkpoint());
@@ -63,7 +63,7 @@ final class CheckpointExchange {
     boolean onReport(long peer, PeerMessage.Report report, boolean hasActiveRelease) {
         boolean sameClasses = report.release() == release;
         boolean sameBuild = sameClasses && report.build() == build;
-        // A handler of plain bytes declares by its number that it is not comparable.
+        // A plain-bytes handler has no build, and declares with another release number that it is not comparable.
         if (build == 0 ? !sameClasses : !sameBuild && hasActiveRelease) {
             reports.remove(peer);
             return false;
@@ -80,13 +80,13 @@ final class CheckpointExchange {
         if (sameBuild && report.checkpoint().trail() != null) {
             history.requestDigest();
         }
-        // An older Muster version explains nothing to a replica with other classes.
+        // An older Muster version sends no trail to a replica with other classes, so assume an empty one.
         boolean silent = !sameClasses && report.build() == 0;
         Checkpoint theirs = report.checkpoint().comparable(sameClasses);
         Checkpoint kept = silent ? theirs.withTrail(Payload.EMPTY) : theirs;
         boolean repeated = kept.equals(latest.put(kept.index(), kept));
         CheckpointHistory.evict(latest, Function.identity());
-        // Comparing an earlier index again would renew a difference that has ended since.
+        // Skip a repeated report of an earlier index: comparing it again could revive a resolved difference.
         CheckpointHistory.Own last = history.latest();
         return !repeated || last == null || kept.index() >= last.checkpoint().index();
     }
@@ -108,7 +108,7 @@ final class CheckpointExchange {
             }
             if (theirs != null && (mine.resultsDiffer(theirs) || mine.stateDiffers(theirs))) {
                 explain(own, each.getKey(), theirs.portable() != null);
-                // The peer sees the same difference and sends its trail, which names the first differing entry.
+                // If results differ, wait for the peer's trail, which identifies the first differing entry.
                 if (theirs.trail() != null || !mine.resultsDiffer(theirs)) {
                     differing.put(each.getKey(), theirs);
                 }
@@ -139,7 +139,7 @@ final class CheckpointExchange {
         differingPeers.clear();
     }
 
-    /** Forgets the reports so far, and ignores those up to an index that are still under way. */
+    /** Discards the peers' reports, and ignores any that arrive later for an index up to {@code upTo}. */
     void forgetReports(long upTo) {
         reports.clear();
         outdatedUpTo = upTo;

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Takes the checkpoints of one replica and keeps the latest ones.
  *
  * <p>The log decides where a checkpoint falls, so all replicas choose the same indexes without communication: at the
- * first entry of each second of log time, and at fixed multiples of the index. A replica with an expensive digest
- * includes it only at multiples of a power of two seconds, which replicas with a cheaper one choose too.
+ * first entry of each second of log time, and at fixed multiples of the index. A replica whose state digest is
+ * expensive computes it only every 2^n seconds of log time. Replicas with a cheaper digest also compute theirs at those
+ * points.
  */
 final class CheckpointHistory {
     static final int KEPT = 16;
@@ -39,13 +40,16 @@ final class CheckpointHistory {
      */
     private static final long EXPENSIVE_NANOS = 100_000_000L;
 
-    /** What an element of the state is assumed to add to the time of a digest, until two digests have included it. */
+    /** The assumed time to hash one element of the state, until two digests have measured the element's cost. */
     private static final long ELEMENT_NANOS = 500;
 
     private static final int EXPENSIVE_RATIO = 600;
     private static final int NOTICE_SECONDS = 3;
 
-    /** A large state that was just loaded equals its source, and the node is busy with its first calls. */
+    /**
+     * The time after a load in which a large state is hashed only if urgent. It still equals its source, and the node
+     * is busy with its first calls.
+     */
     private static final long SETTLING_NANOS = 30_000_000_000L;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -131,7 +135,7 @@ final class CheckpointHistory {
             return null;
         }
         int level = Long.SIZE - Long.numberOfLeadingZeros(pauseNanos() / SECOND_NANOS);
-        // A replay passes through log time much faster than the clock.
+        // Check the real time too, because a replay passes through log time much faster than the clock.
         boolean digest = second >> level != before >> level
                 && context.now() - digestedAt >= pauseNanos() / 2
                 && !isSparing(cost + ELEMENT_NANOS * Math.max(0, elements() - measuredElements));
@@ -156,7 +160,7 @@ final class CheckpointHistory {
         if (last == null || last.checkpoint.index() != state.lastIndex()) {
             return take(true);
         }
-        // A peer that has restarted or lost a message learns only from a repetition what it must answer.
+        // Resend unchanged hashes, because a peer that has restarted or lost a message would otherwise not answer.
         boolean wanted = repeats && (suspicious || requested);
         if (digestLater(last)) {
             return null;
@@ -217,8 +221,8 @@ final class CheckpointHistory {
     }
 
     /**
-     * Schedules one digest for a new difference, however long it takes. The peers see the difference in the same second
-     * of log time, and therefore choose the same entry.
+     * Schedules one state digest, however expensive, after a new difference was found. The peers see the difference in
+     * the same second of log time, and therefore schedule theirs for the same entry.
      */
     void digestSoon() {
         if (second - dueSecond > cost * EXPENSIVE_RATIO / SECOND_NANOS + NOTICE_SECONDS) {
@@ -226,7 +230,7 @@ final class CheckpointHistory {
         }
     }
 
-    /** Lets the next idle digest skip its pause, however long it takes. */
+    /** Lets {@code takeIdle} compute its next digest without the usual cost-based pause, however expensive it is. */
     void hurry() {
         hurried = true;
     }
@@ -254,7 +258,7 @@ final class CheckpointHistory {
         return nanos > EXPENSIVE_NANOS && !suspicious && !requested;
     }
 
-    /** Returns the number of elements whose digest makes calls wait. */
+    /** Returns the number of state elements that a digest must hash on the applier, while calls wait. */
     private long elements() {
         Long elements = attempt(() -> Inspectable.of(state.handler()).stateObjects().stream()
                 .mapToLong(each -> each.state().elementsHashedAtOnce(each.instance()))
@@ -273,7 +277,10 @@ final class CheckpointHistory {
         return own;
     }
 
-    /** Drops the oldest of too many checkpoints. The latest with a digest stays, because a peer's may arrive late. */
+    /**
+     * Drops the oldest checkpoint if there are too many. The latest one with a state digest is always kept, because a
+     * peer's checkpoint for that index may arrive late.
+     */
     static <T> void evict(NavigableMap<Long, T> byIndex, Function<T, Checkpoint> checkpoint) {
         if (byIndex.size() > KEPT) {
             long oldest = byIndex.firstKey();
@@ -283,7 +290,10 @@ final class CheckpointHistory {
         }
     }
 
-    /** Inspects a changed state that is rarely or never hashed, because it is large or has no peer. */
+    /**
+     * Checks a changed state for values that a snapshot could not preserve, if a check is due. This covers states that
+     * are rarely or never hashed, because they are large or have no peer.
+     */
     void inspectIfDue() {
         long began = context.now();
         if (inspectedIndex == state.lastIndex() || began - nextInspection < 0) {
@@ -339,7 +349,7 @@ final class CheckpointHistory {
     private void onDigested(long began, long ended) {
         requested = false;
         digestedAt = ended;
-        // One slow run may be due to class loading or a pause of the process.
+        // Use the faster of the last two runs: one slow run may be due to class loading or a process pause.
         long took = ended - began;
         cost = took > SECOND_NANOS ? took : Math.min(lastCost, took);
         lastCost = took;

@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The peers of one group that are known to restore everything that this node's snapshots can hold. Thread-safe. */
+/**
+ * The peers of one group that are <em>current</em>: known to be able to restore everything that this node's snapshots
+ * can hold. Thread-safe.
+ */
 public final class CurrentMembers {
     private final Set<Long> keys = ConcurrentHashMap.newKeySet();
     private final long self;

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the stored values of one group for which this build has neither a field nor a {@link io.muster.Dropped}, and
- * keeps each snapshot that has such values.
+ * Reports the stored values of one group that this build discards, because it has no field for them and {@link
+ * io.muster.Dropped} does not list them. Keeps each snapshot that has such values.
  */
 @ConfinedTo("apply")
 public final class DiscardedValues {
@@ -58,7 +58,7 @@ public final class DiscardedValues {
         LOG.log(Level.WARNING, String.valueOf(warning()));
     }
 
-    /** Records the values that the arguments of applied writes had. */
+    /** Records, and warns about, the values that were discarded from the arguments of applied writes. */
     public void onWrites(List<String> lost) {
         for (String value : lost) {
             if (ofWrites.size() < NAMES_MAX && ofWrites.add(value)) {

@@ -40,7 +40,7 @@ public final class BackupKeys {
      */
     public static BackupKeys read(Path file) {
         if (!Files.isRegularFile(file)) {
-            // The name may be a key that was given in place of its file.
+            // Do not quote the path: the user may have given the secret key in place of its file name.
             throw refused("does not exist: give the path of a file, not its content");
         }
         try (InputStream in = Files.newInputStream(file)) {

@@ -1,5 +1,5 @@
 /**
- * The bytes of a backup: its manifest, chunks, compression and encryption. The storage uses them too.
+ * The backup file format: manifest, chunks, compression and encryption. The storage code uses it too.
  *
  * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
  */
