@@ -36,7 +36,9 @@ public final class Applied {
         REJECTED(8),
         /** The entry was skipped, because the group was switching to another release. The call may be repeated. */
         PAUSED(9),
-        /** The command was not applied, because the active release does not know all of it. The result says what. */
+        /**
+         * The command was not applied, because the active release does not know a part of it, which the result names.
+         */
         UNSUPPORTED(10);
 
         private final int code;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the commands of a log entry on the handler, and knows which of them has thrown. Confined to its caller. */
+/** Runs the commands of a log entry on the handler, and tracks which one threw. Not thread-safe. */
 final class CommandRunner {
 
     private final CommandHandler handler;
@@ -59,7 +59,10 @@ final class CommandRunner {
         }
     }
 
-    /** Checks a command for parts that the code lacks. That decodes it, which runs constructors of the application. */
+    /**
+     * Returns the part of a command that {@code code} does not know, or null. The check decodes the command, which runs
+     * constructors of the application.
+     */
     @Nullable
     String unknownPart(ApplicationCode code, byte[] command) {
         running = command;
@@ -86,7 +89,7 @@ final class CommandRunner {
             return new WriteFailedException(entry.index(), detail, null, thrown);
         }
         if (running != null && (checking || MalformedValueException.isLocal(thrown))) {
-            // Another replica may have decoded it, so this one must not skip it on its own.
+            // Another replica may have decoded the command, so this one must not skip it on its own.
             return new WriteFailedException(
                     entry.index(), handler.describe(running) + " has a value that cannot be decoded", null, thrown);
         }

@@ -84,7 +84,9 @@ public final class Envelope {
      * @param max the maximum number of keys that the group retains after adding this one
      */
     public record Key(String value, long windowMillis, int max) {
-        /** The {@code max} of a key that must not displace another. The leader refuses it if there is no room. */
+        /**
+         * The {@code max} of a key that must not evict another key. The leader refuses the write if the table is full.
+         */
         public static final int NO_EVICTION = Integer.MAX_VALUE;
 
         /** Checks that the idempotency key's retention time and the maximum number of retained keys are positive. */
@@ -318,7 +320,10 @@ public final class Envelope {
         return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0, (flags & GROWS) != 0);
     }
 
-    /** Lets the key of a COMMAND envelope displace no other by weight. Earlier versions halt at such an entry. */
+    /**
+     * Flags a COMMAND envelope so that its idempotency key may grow the table beyond its byte limit instead of evicting
+     * other keys. Earlier versions halt at such an entry.
+     */
     public static void markGrowing(byte[] envelope) {
         envelope[FLAGS] |= GROWS;
     }

@@ -9,25 +9,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeapReserve {
 
-    // A collector may reuse only whole regions, whose size grows with the heap.
+    // The size of the reserve. It grows with the heap, as do the regions that a collector may reuse only whole.
     private static final int BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 256, 4 << 20, 64 << 20);
     private static final AtomicReference<byte @Nullable []> HELD = new AtomicReference<>();
 
     private HeapReserve() {}
 
-    /** Sets the memory aside, unless that is done or the heap has no room. */
+    /** Allocates the reserve, unless it exists already or the heap has no room. */
     public static void fill() {
         try {
             if (HELD.get() == null) {
                 HELD.set(new byte[BYTES]);
             }
         } catch (OutOfMemoryError e) {
-            // The next state that is loaded tries again.
+            // The allocation is tried again when the next state is loaded.
             release();
         }
     }
 
-    /** Frees the memory, and allocates none. */
+    /** Frees the reserve without allocating anything. */
     static void release() {
         HELD.set(null);
     }

@@ -49,7 +49,10 @@ public final class IdempotencyKeys {
         return usage;
     }
 
-    /** Estimates the heap of the keys that have not expired at a time. An idle group keeps the others. */
+    /**
+     * Estimates the heap bytes of the keys that have not expired at {@code now}. An idle group still stores its expired
+     * keys.
+     */
     public long bytesAt(long now) {
         Usage known = usage;
         if (known.firstExpiry > now) {
@@ -81,7 +84,10 @@ public final class IdempotencyKeys {
         }
     }
 
-    /** Returns the answer to the command at an index whose key is in use, or null if the key is unused. */
+    /**
+     * Returns the stored result for a key, a conflict if the key was used for a different command, or null if the key
+     * is unused. {@code index} is the log index of the current command.
+     */
     synchronized @Nullable Stored answer(String key, byte[] hash, long index, long now) {
         KeyPages.Row row = rows.find(key);
         if (row == null || row.expiresAt() <= now) {
@@ -91,7 +97,7 @@ public final class IdempotencyKeys {
     }
 
     synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows) {
-        // Only an entry that grows can have left the table above its limit.
+        // The table can exceed its byte limit only if an earlier entry was flagged as growing.
         long limit = weight <= weightMax ? weightMax : key.max() == Envelope.Key.NO_EVICTION ? Long.MAX_VALUE : weight;
         remove(key.value());
         long expiresAt = now > Long.MAX_VALUE - key.windowMillis() ? Long.MAX_VALUE : now + key.windowMillis();

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotency keys of a group in the order of their arrival, packed into small arrays in the form of a snapshot.
- * This class is not thread-safe.
+ * Stores the idempotency keys of a group in order of arrival. The rows are packed into small byte arrays (pages) in the
+ * snapshot encoding. This class is not thread-safe.
  */
 final class KeyPages {
 
@@ -35,9 +35,12 @@ final class KeyPages {
     private record Place(Row row, int slot, byte[] page, int from, int to) {}
 
     private final PageList pages = new PageList();
-    /** Clients choose the keys, and must not be able to choose their slots. No result depends on this number. */
+    /** The hash seed, which keeps clients from choosing their keys' slots. No result depends on it. */
     private final long seed = System.identityHashCode(pages);
-    /** A hash table with linear probing. A slot has a key's tag above the low bits of its page's number, or is 0. */
+    /**
+     * A hash table with linear probing. A slot holds a key's tag in its upper half and the low bits of the page number
+     * in its lower half, or 0 if it is empty.
+     */
     private long[] slots = new long[SLOTS_MIN];
 
     private int size;
@@ -67,7 +70,7 @@ final class KeyPages {
 
     /** Estimates the heap of the oldest pages whose rows have all expired. */
     long expiredBytes(long now) {
-        // Keys expire in about the order of their arrival.
+        // A binary search suffices, because keys expire roughly in order of arrival.
         long low = pages.first();
         long high = pages.end();
         while (low < high) {
@@ -146,7 +149,7 @@ final class KeyPages {
         return pages.first() + ((slots[slot] - pages.first()) & PAGE_MASK);
     }
 
-    /** Returns 31 bits of a key's hash. The highest bit keeps a slot from being 0. */
+    /** Returns a key's tag: 31 bits of its hash in the upper half, plus the sign bit so that a slot is never 0. */
     private long tag(String key) {
         long hash = Fingerprint.mix(seed);
         for (int i = 0; i < key.length(); i++) {
@@ -171,7 +174,7 @@ final class KeyPages {
         slots[slot] = value;
     }
 
-    /** A lookup stops at an empty slot, so the values behind the new gap are placed again. */
+    /** Empties a slot and reinserts the values that follow it, because a lookup stops at an empty slot. */
     private void vacate(int gap) {
         slots[gap] = 0;
         for (int slot = next(gap); slots[slot] != 0; slot = next(slot)) {

@@ -2,6 +2,6 @@ package io.muster.apply;
 
 /** Tells the services how much heap the idempotency keys of a group take. A node's telemetry implements it. */
 public interface KeySizes {
-    /** Returns the bytes of a group's keys on this node, or 0 without a replica. It does not block. */
+    /** Returns the heap bytes of a group's idempotency keys on this node, or 0 without a replica. It never blocks. */
     long keyBytes(String group);
 }

@@ -11,14 +11,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions whose first voided write a {@link ReplicatedState} has passed, and whose own entry it has not. They are
- * part of a snapshot, so that a state which has run a voided write can be told from one which has not.
+ * The open void decisions of a {@link ReplicatedState}. A decision is open from its first voided write until its own
+ * log entry. Snapshots include them, which distinguishes a state that has skipped a voided write from one that has run
+ * it.
  */
 final class OpenVoids {
 
     private List<VoidDecision> open = List.of();
 
-    /** Records the decision that begins at an entry, if there is one, and drops those that the entry ends. */
+    /**
+     * Adds the decision whose first voided write is {@code entry}, if any, and drops the decisions whose own entry has
+     * been reached.
+     */
     void advance(Entry entry, @Nullable VoidDecision beginning) {
         if (beginning != null || !open.isEmpty()) {
             open = Stream.concat(open.stream(), Stream.ofNullable(beginning))
@@ -62,7 +66,7 @@ final class OpenVoids {
         open = List.of();
     }
 
-    /** Captures the content of a snapshot's section, or returns null if the snapshot needs none. */
+    /** Captures the writer of the snapshot's "voids" section, or returns null if no decision is open. */
     @Nullable
     Consumer<Packer> freeze() {
         List<VoidDecision> frozen = open;

@@ -10,13 +10,14 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sequence of numbered byte arrays that grows at its end. While it is large, it compresses each page that no longer
- * grows. A page is replaced and never changed, so a snapshot can share it. This class is not thread-safe.
+ * A sequence of numbered byte arrays (pages) that grows at its end. While the list is large, it compresses each page
+ * that no longer grows. Pages are replaced and never modified, so a snapshot can share them. This class is not
+ * thread-safe.
  */
 final class PageList {
     private static final int PAGE_BYTES = 2048;
 
-    /** Compression costs a few microseconds for each row, which a small table need not pay. */
+    /** The size up to which pages stay uncompressed, because compression costs a few microseconds per row. */
     private static final long PLAIN_BYTES_MAX = 4 << 20;
 
     /** The heap of a page's record, array header and slot. */
@@ -90,7 +91,7 @@ final class PageList {
 
     /** Replaces the content of a page. An empty page at either end is dropped. */
     void set(long number, byte[] content) {
-        // The first page shrinks with each key that expires.
+        // Never compress the last page, which grows, or the first, which shrinks with each expired key.
         boolean packs = bytes > PLAIN_BYTES_MAX && number > first() && number < end() - 1;
         Page page = content.length == 0 ? null : new Page(packs ? compress(content) : content, content.length);
         bytes += heapOf(page) - heapOf(pages.set((int) (number - base), page));

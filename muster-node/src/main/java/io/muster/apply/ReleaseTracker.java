@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the release entries of one {@link ReplicatedState}, and decides which entries that state applies. It collects
- * and loads the base of a switch to this node's release. Confined to the caller of that state.
+ * Follows the release entries of one {@link ReplicatedState}, and decides which entries that state applies. During a
+ * switch to this node's release, it collects the base from the log and loads it. Confined to the thread that uses that
+ * state.
  */
 public final class ReleaseTracker {
 
@@ -32,7 +33,8 @@ public final class ReleaseTracker {
     private final @Nullable LocalRelease local;
 
     private ReleaseLedger ledger = ReleaseLedger.EMPTY;
-    // The ledger as it was at the pending seal. A snapshot during a switch is one of the state at the seal.
+    // The ledger at the seal, the entry that began the pending switch. A snapshot that is taken during a switch
+    // contains the state at the seal.
     private ReleaseLedger atSeal = ReleaseLedger.EMPTY;
     private long lastCommand;
     private boolean replica = true;
@@ -40,20 +42,20 @@ public final class ReleaseTracker {
     private Runnable onProgress = () -> {};
 
     private final List<Payload> chunks = new ArrayList<>();
-    // The base whose application state the handler holds, until the switch ends.
+    // The base that has been loaded into the handler, or null. It is kept until the switch ends.
     private StateTakeover.@Nullable Outcome base;
     private @Nullable Trial trial;
-    // The baseline of the preparation for this node's release, and what the handler holds of it.
+    // The chunks of the baseline: the large parts of the state, copied before a switch to this node's release.
     private final List<Payload> baseline = new ArrayList<>();
     private StateTakeover.@Nullable Copy copy;
     private long prepared;
     private boolean copyFails;
 
     /**
-     * The order to apply the commands of another release with this node's code.
+     * An instruction to apply the commands of another release with this node's code.
      *
-     * @param opened the index at which that release opened, or 0 for any release
-     * @param migrates whether this node's migrations precede the commands
+     * @param opened the index at which that release became active, or 0 for any release
+     * @param migrates whether this node's migrations run before the commands
      */
     public record StandIn(long release, long opened, boolean migrates) {
         /** Makes a state load and migrate the snapshot of any release. */
@@ -95,12 +97,12 @@ public final class ReleaseTracker {
         return prepared;
     }
 
-    /** Returns whether a baseline has not worked with this node's code, so that the next switch must do without one. */
+    /** Returns whether this node's code has failed to load a baseline, so that the next switch must not use one. */
     public boolean copyFails() {
         return copyFails;
     }
 
-    /** Sets what to run while a base is loaded, which can take long. */
+    /** Sets a listener that is called repeatedly while a base is loaded, which can take long. */
     public void reportProgressTo(Runnable listener) {
         onProgress = listener;
     }
@@ -117,7 +119,10 @@ public final class ReleaseTracker {
         }
     }
 
-    /** Lets the caller load any copy into the handler. Returns false if that holds the state or a base. */
+    /**
+     * Frees the handler so that the caller can load a copy of a state into it. Returns false if the handler holds the
+     * replica's state or a base.
+     */
     public boolean takeHandler() {
         boolean free = !replica && base == null;
         copy = free ? null : copy;
@@ -141,7 +146,7 @@ public final class ReleaseTracker {
         return local;
     }
 
-    /** Makes a state that has loaded nothing yet take this node's code for that of another release. */
+    /** Makes the state treat this node's code as that of another release. Call it before anything is loaded. */
     public void standIn(StandIn order) {
         standIn = order;
         replica = order.opened == 0;
@@ -156,8 +161,8 @@ public final class ReleaseTracker {
     }
 
     /**
-     * Returns what the active release does not know of a command, or null. All replicas run that release, so they agree
-     * on the answer, and none has to halt or to drop a value.
+     * Returns the part of a command that the active release does not know, or null. All replicas run that release, so
+     * they agree on the answer, and none has to halt or to drop a value.
      */
     @Nullable
     String unknownPart(Envelope.Command command, CommandRunner runner) {
@@ -250,7 +255,7 @@ public final class ReleaseTracker {
     }
 
     private void loadCopy() {
-        // A donor without a baseline sends one byte, and later the whole state.
+        // If the sending replica has no baseline, it sends a single byte, and the whole state later.
         boolean empty = baseline.size() == 1 && baseline.getFirst().size() == 1;
         copy = empty
                 ? new StateTakeover.Copy(Baseline.Action::run, List.of())
@@ -259,7 +264,7 @@ public final class ReleaseTracker {
     }
 
     private StateTakeover.Outcome loadBase(Switch pending) {
-        // A new cluster has nothing to take over, and its application should not see a restore.
+        // Skip the load in a new cluster: it has no state to take over, and its application should see no restore.
         boolean unused = replica && base == null && standIn == null && pending.lastCommand() == 0;
         if (unused && takeover().holdsAlready(ChunkBuffer.read(chunks, onProgress))) {
             return new StateTakeover.Outcome(state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
@@ -288,7 +293,8 @@ public final class ReleaseTracker {
             }
         } else if (replica) {
             if (loaded != null) {
-                // Only the first switch has a replica as its target. Its migrations must be undone.
+                // The switch was aborted, so reload the base to undo its migrations. Only in the first switch does a
+                // replica load a base.
                 ReplicatedState original = state.sibling();
                 StateFormat.Reader reader = baseReader();
                 original.loadHead(reader);
@@ -296,7 +302,7 @@ public final class ReleaseTracker {
             }
             state.resumeAfter(ended.seal(), ledger.recovery());
         } else if (loaded != null && (copy == null || loaded.tables() != null)) {
-            // A base that has failed with a copy is tried again without one.
+            // A base that failed to load on top of a baseline is not recorded, because it is retried without one.
             Trial last = loaded.trial();
             trial = trial == null
                     ? last
@@ -322,7 +328,7 @@ public final class ReleaseTracker {
         return pending == null ? applied : pending.seal();
     }
 
-    /** Captures the content of a snapshot's section, or returns null if the snapshot needs none. */
+    /** Captures the writer of the snapshot's "release" section, or returns null if no switch has ever begun. */
     @Nullable
     Consumer<Packer> freeze() {
         if (!replica || base != null) {
@@ -338,7 +344,7 @@ public final class ReleaseTracker {
                 };
     }
 
-    /** Reads a snapshot's section. */
+    /** Reads the "release" section of a snapshot. */
     void read(Unpacker in) {
         ledger = ReleaseLedger.read(in);
         atSeal = ledger;
@@ -346,8 +352,8 @@ public final class ReleaseTracker {
     }
 
     /**
-     * Decides what this node is after the snapshot at {@code applied}, and loads the rest of that snapshot. A standby
-     * uses it for its trial.
+     * Decides whether this node is a replica or a standby after the snapshot at {@code applied}, and loads the rest of
+     * that snapshot. A standby uses the snapshot for its trial.
      */
     void loadRest(StateFormat.Reader reader, long applied) throws IOException {
         if (ledger.isEmpty()) {
@@ -364,7 +370,7 @@ public final class ReleaseTracker {
         } else if (ledger.active() == 0 || runs(ledger.active())) {
             state.loadRest(reader);
         } else {
-            // The trial saves the loaded state, which only a replica may do.
+            // Clear the replica flag only after the trial: it saves the loaded state, which only a replica may do.
             trial = takeover()
                     .loadRest(state, reader, null, null, StateTakeover.Purpose.TRIAL)
                     .trial();

@@ -3,10 +3,10 @@ package io.muster.apply;
 import java.util.List;
 
 /**
- * The notice with which a command of a service removes idempotency keys from its group before their window ends. A
- * command publishes at most one, and subscribers do not receive it. The command needs a level that only releases with
- * this class have.
+ * A notice that a service's command publishes to remove idempotency keys from its group before their window ends. A
+ * command publishes at most one, and subscribers do not receive it. The command must require a command level that only
+ * Muster releases with this class support.
  *
- * @param keys the keys, which no caller can send again
+ * @param keys the keys to remove, which no caller can send again
  */
 public record ReleasedKeys(List<String> keys) {}

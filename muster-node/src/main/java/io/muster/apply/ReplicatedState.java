@@ -164,14 +164,14 @@ public final class ReplicatedState {
         advance(ended.millis());
     }
 
-    /** Makes up for the entry of a forced recovery if it was skipped after {@code index}. */
+    /** Postpones the expiry of idempotency keys for a forced recovery whose entry was skipped after {@code index}. */
     void resumeAfter(long index, EntryId recovery) {
         if (recovery.index() > index) {
             postponeExpiry(recovery.term());
         }
     }
 
-    /** Sets the function that returns the committed decision which begins with the write at an index, if any. */
+    /** Sets the function that returns the committed void decision whose first write is at an index, or null. */
     public ReplicatedState decidedBy(LongFunction<@Nullable VoidDecision> known) {
         decisions = known;
         return this;

@@ -166,7 +166,7 @@ final class StateFormat {
                 } catch (UncheckedIOException e) {
                     throw e;
                 } catch (IOException e) {
-                    // The stream's own errors are unchecked, so the handler has thrown this one for missing bytes.
+                    // The handler threw this because bytes are missing; errors of the stream itself are unchecked.
                     throw new UnreadableStateException("section handler: " + e, e);
                 }
                 if (chunks.read() >= 0) {

@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads the states of other releases into the handler of one {@link ReplicatedState}. Confined to its caller. */
 record StateTakeover(ReplicatedState state, LocalRelease release) {
-    /** The assumed time in which a byte gets through the log to a new node, which a trial cannot measure. */
+    /** The assumed time to send one byte through the log to a new node. A trial cannot measure it. */
     private static final long NANOS_PER_BYTE = 15;
 
     /** Another release's state in this node's handler. The deduplication tables are null if loading failed. */
     record Outcome(@Nullable ReplicatedState tables, Trial trial) {}
 
-    /** A baseline in this node's handler, and the stored values that it was loaded without. */
+    /** A baseline that was loaded into this node's handler, and the stored values that were lost in loading it. */
     record Copy(Baseline.Copy loaded, List<String> losses) {}
 
     /** What a load is for. */
     enum Purpose {
-        /** It measures what a switch would cost. */
+        /** The load only measures what a switch would cost. */
         TRIAL,
         SWITCH,
         /** The writes of the state's own release are applied next, so migrations must wait. */
         REPLAY
     }
 
-    /** Loads the copy of a baseline. Returns null if that fails, which loading the whole state would explain. */
+    /** Loads a baseline into the handler. Returns null on failure; loading the whole state then reveals the cause. */
     @Nullable
     Copy loadCopy(InputStream in) {
         try {
@@ -75,7 +75,10 @@ record StateTakeover(ReplicatedState state, LocalRelease release) {
         return loadRest(target, reader, pending, copy, purpose);
     }
 
-    /** Loads what follows the head. Migrations see the seal, or without a switch the snapshot's last entry. */
+    /**
+     * Loads the sections that follow a snapshot's head. Migrations run with the index at which the switch began or,
+     * without a switch, with the snapshot's last index.
+     */
     Outcome loadRest(
             ReplicatedState target,
             StateFormat.Reader reader,
@@ -108,7 +111,10 @@ record StateTakeover(ReplicatedState state, LocalRelease release) {
         }
     }
 
-    /** Rehearses the donor's part on the loaded state: it saves all that a baseline does not hold. */
+    /**
+     * Predicts the pause of a switch. It times what the sending replica would do: save the loaded state, except for the
+     * parts in a baseline.
+     */
     private Trial.Pause predict(ReplicatedState loaded, long bytes, long loadNanos, long migrationNanos)
             throws IOException {
         ByteCounter rest = new ByteCounter();

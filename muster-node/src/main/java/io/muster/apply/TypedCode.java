@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The code of a {@link StateMachine} that names its release.  */
+/** The application code of a {@link StateMachine} that declares a {@code codeVersion()}. */
 record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state)
         implements ApplicationCode {
     @Override
@@ -95,6 +95,6 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, Mach
 
     @Override
     public void passed(long index, boolean notifies) {
-        // Subscribers get a reset when this node becomes a replica.
+        // Nothing to do: subscribers get a reset when this node becomes a replica.
     }
 }

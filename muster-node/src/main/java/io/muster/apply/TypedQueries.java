@@ -46,7 +46,7 @@ public final class TypedQueries {
 
         @Override
         public boolean needsCaller(Answer result) {
-            // A transferred exception lacks its cause.
+            // Repeat a failed query on the caller's node, because a transferred exception lacks its cause.
             return TypedResults.isFailure(result.bytes);
         }
     }
@@ -89,7 +89,7 @@ public final class TypedQueries {
             Answer answer = run(query);
             return answer.thrown == null ? answer.bytes : answers.failure(answer.thrown);
         } catch (Error e) {
-            // The caller would otherwise wait until its deadline.
+            // Answer with the error, or the caller would wait until its deadline.
             return answers.failure(e);
         }
     }

@@ -149,7 +149,7 @@ public final class TypedStateMachine
             decoded = commands.decode(command);
         } catch (MalformedValueException e) {
             if (Unpacker.wellFormed(command)) {
-                // It may be a command of another build, which other replicas apply, so this one must halt.
+                // Halt this replica: the bytes may be a command of another build, which other replicas apply.
                 throw e;
             }
             throw new CommandRejectedException(

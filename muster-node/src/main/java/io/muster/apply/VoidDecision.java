@@ -19,7 +19,10 @@ public record VoidDecision(EntryId at, VoidEntry content) {
                 : null;
     }
 
-    /** Returns whether this decision voids an entry. After a restore, another entry may have a listed index. */
+    /**
+     * Returns whether this decision voids an entry. The term is checked too, because after a restore a different entry
+     * may have a listed index.
+     */
     boolean voids(Entry entry) {
         return entry.term() <= at.term() && content.indexes().contains(entry.index());
     }

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record VoidEntry(List<Long> indexes, String reason) {
 
-    /** The most writes that one entry voids. Such an entry fits the smallest limit on commands. */
+    /** The maximum number of writes that one entry voids, so that the entry fits the smallest command size limit. */
     public static final int INDEXES_MAX = 64;
 
     private static final int REASON_MAX = 200;

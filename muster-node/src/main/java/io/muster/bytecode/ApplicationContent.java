@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
  * Muster, configuration and build metadata do not count. Neither do paths, jar names and timestamps. This class is
  * immutable.
  *
- * <p>A directory receives files at run time if it contains the working directory or a data directory. Only its classes
- * and service files count, and the resources that reached classes name in string constants. A data directory is
- * recognized by its file {@code node.id}, so that file must exist before the first call. Of a location that cannot be
- * listed, the reached classes and the resources that they name count.
+ * <p>A directory that contains the working directory or a data directory may gain files at run time. In it, only the
+ * classes and service files count, and the resources that reachable classes name in string constants. A data directory
+ * is recognized by its file {@code node.id}, so that file must exist before the first call. In a location that cannot
+ * be listed, only the reachable classes and the resources that they name count.
  */
 public final class ApplicationContent {
-    /** By loader, because a development mode loads changed classes from the same place. No value refers to its key. */
+    /**
+     * Caches the scans by class loader, because a development mode loads changed classes from the same location. The
+     * values do not refer to the loader, so it can be collected.
+     */
     private static final Map<ClassLoader, Map<Set<String>, Scan>> SCANS = new WeakHashMap<>();
 
     private final List<Class<?>> roots;
@@ -43,7 +46,7 @@ public final class ApplicationContent {
     /** The hashes of the classes and of the other files of one location. */
     private record Sums(long classes, long others, boolean writtenAtRunTime) {}
 
-    /** The locations of a loader. It is partial if some of their files are not listed. */
+    /** The hashes of a class loader's locations. {@code partial} is true if some of their files are not listed. */
     private record Scan(Map<Path, Sums> listed, boolean partial) {}
 
     private ApplicationContent(List<Class<?>> roots) {
@@ -77,7 +80,7 @@ public final class ApplicationContent {
         return new ApplicationContent(roots);
     }
 
-    /** Returns the hash, which is mixed in all bits. */
+    /** Returns the hash of the application's content, with all its bits well mixed. */
     public long hash() {
         return Hashes.of("", ownClasses + others);
     }
@@ -91,12 +94,12 @@ public final class ApplicationContent {
                 .orElse(null);
     }
 
-    /** Returns the hash without the classes in the jars or directories of the roots. */
+    /** Returns the hash without the classes in the jars or directories that contain the root classes. */
     long hashWithoutOwnClasses() {
         return others;
     }
 
-    /** Returns the names and checksums of the files in the jars or directories of the roots. It lists them again. */
+    /** Lists the jars or directories of the root classes again, and returns their files' names and checksums. */
     Map<String, Long> ownFiles() throws IOException {
         Map<String, Long> files = new HashMap<>(unlistedOwnFiles);
         for (Path location : ownLocations) {
@@ -107,7 +110,7 @@ public final class ApplicationContent {
         return files;
     }
 
-    /** Returns whether {@link #ownFiles} has all classes beside the roots, and not only those that they reach. */
+    /** Returns whether {@link #ownFiles} has all classes in the root classes' locations, not only reachable ones. */
     boolean listsOwnClasses() {
         return unlistedOwnFiles.isEmpty();
     }
@@ -122,7 +125,7 @@ public final class ApplicationContent {
         return Classes.isOfJdk(type) || (type.getName().startsWith("io.muster.") && !isOwn(type));
     }
 
-    /** Returns the hashes of the resources that strings of a class name. It is empty if all files are listed. */
+    /** Returns the hashes of the unlisted resources that a class names in its string constants. */
     Set<Long> namedResources(Class<?> user, Collection<String> strings) {
         Set<Long> hashes = new HashSet<>();
         String directory = user.getPackageName().replace('.', '/') + "/";
@@ -218,7 +221,7 @@ public final class ApplicationContent {
         return new Scan(listed, partial);
     }
 
-    /** Hashes a listing. The map has the checksum of the first file of each name on the class path so far. */
+    /** Hashes a listing. {@code first} maps each file name seen so far to the checksum of its first occurrence. */
     private static Sums sum(Listing listing, Map<String, Long> first) {
         long classes = 0;
         long others = 0;

@@ -52,7 +52,7 @@ public final class ClassFile {
     private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+/[\\w$]+|[A-Z][\\w$]*)[;<]");
 
     private final ByteBuffer in;
-    /** For each constant the offset behind its tag; 0 where there is none. */
+    /** For each constant pool index, the file offset just after the constant's tag, or 0 for an unused index. */
     private final int[] constants;
     /** The text of each UTF-8 constant. */
     private final String[] texts;
@@ -64,7 +64,7 @@ public final class ClassFile {
     private final List<int[]> bootstraps = new ArrayList<>();
     /** For each bootstrap method the index of its handle. */
     private final List<Integer> bootstrapHandles = new ArrayList<>();
-    /** The offset behind the constant pool. */
+    /** The file offset just after the constant pool. */
     private final int declaration;
 
     /**
@@ -205,7 +205,7 @@ public final class ClassFile {
         return codes.containsKey(nameAndDescriptor) ? body(nameAndDescriptor).uses() : List.of();
     }
 
-    /** Returns whether the class has a method whose code has attributes, such as line numbers. */
+    /** Returns whether the given method has code with attributes, such as line numbers. */
     public boolean hasDebugTables(String nameAndDescriptor) {
         Code code = codes.get(nameAndDescriptor);
         return code != null && code.debug();
@@ -263,7 +263,8 @@ public final class ClassFile {
         }
         int offset = frame.getByteCodeIndex();
         Map.Entry<Integer, Integer> line = code.lines().floorEntry(offset);
-        // An agent that instruments the class moves its instructions, but keeps their line numbers.
+        // If the offset does not match the frame's line, search by line: an instrumenting agent moves instructions but
+        // keeps their line numbers.
         List<Integer> offsets = line == null || line.getValue() == frame.getLineNumber()
                 ? List.of(offset)
                 : code.lines().entrySet().stream()
@@ -276,7 +277,7 @@ public final class ClassFile {
                 .toList();
     }
 
-    /** Returns a view of the file that is positioned behind the constant pool. */
+    /** Returns a view of the file that is positioned just after the constant pool. */
     ByteBuffer declaration() {
         return in.duplicate().position(declaration);
     }
@@ -287,7 +288,7 @@ public final class ClassFile {
         return code == null ? List.of() : new CodeDecoder(this, in, code).offsets();
     }
 
-    /** Returns the offset behind the tag of a constant. */
+    /** Returns the file offset just after the tag of a constant. */
     int offset(int constant) {
         return constants[constant];
     }

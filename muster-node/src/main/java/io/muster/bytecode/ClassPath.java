@@ -26,14 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the jars and directories of a class loader and of its parents, without those of the JDK. */
 final class ClassPath {
-    /** The group is the outermost file of a URL such as {@code jar:file:/shop.war!/WEB-INF/classes}. */
+    /** Captures the outermost file of a URL such as {@code jar:file:/shop.war!/WEB-INF/classes}. */
     private static final Pattern FILE_URL = Pattern.compile(
             "(?:jar:|wsjar:|war:)*(?:file|vfs|nested):(?://(?:localhost)?(?=/))?(.*?)(?:(?:[!*]/|/!).*)?");
 
     private final Set<Path> locations = new LinkedHashSet<>();
     private boolean complete = true;
 
-    /** Searches a loader. The URLs of known code sources help with a loader that does not tell its path. */
+    /** Finds the locations of a loader. The known {@code codeSources} URLs help if it does not expose its path. */
     ClassPath(ClassLoader loader, Collection<String> codeSources) {
         addLoader(loader);
         codeSources.forEach(this::addUrl);
@@ -129,7 +129,7 @@ final class ClassPath {
     private void addUrl(String url) {
         Path path = path(url);
         if (path == null) {
-            // The JVM also ignores a missing file.
+            // A missing file leaves the class path complete, because the JVM ignores it too.
             complete &= url.startsWith("file:");
         } else if (locations.add(path)) {
             try {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Relates loaded classes to their class files, and to the names in those files. */
 public final class Classes {
-    /** Many authors share a prefix such as {@code io.github} or {@code uk.co}. */
+    /** Matches a root package. It has one more segment after a shared prefix such as {@code io.github}. */
     private static final Pattern ROOT_PACKAGE =
             Pattern.compile("(?:(?:io|com)\\.git(?:hub|lab)\\.|org\\.(?:apache|eclipse)\\.|\\w\\w\\.(?:com?|org|net|gov"
                     + "|ac)\\.|\\w{1,3}\\.)?[^.]+");
@@ -29,8 +29,8 @@ public final class Classes {
     }
 
     /**
-     * Returns the class that another class would get for a name, without initializing it. It is empty for an absent
-     * optional dependency.
+     * Loads a class by name with the class loader of {@code user}, without initializing it. Returns empty if the class
+     * is absent, as an optional dependency may be.
      *
      * @param name a binary or an internal name
      */

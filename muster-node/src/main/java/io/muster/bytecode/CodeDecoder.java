@@ -150,7 +150,7 @@ final class CodeDecoder {
         };
     }
 
-    /** Bytes behind the opcode (JVMS 6.5), for all instructions of fixed length. */
+    /** Returns the number of operand bytes of a fixed-length instruction (JVMS 6.5). */
     private static int operands(int opcode) throws IOException {
         if (opcode > 201) {
             throw new IOException("unknown instruction " + opcode);

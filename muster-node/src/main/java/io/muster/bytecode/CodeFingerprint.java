@@ -18,14 +18,14 @@ import java.util.Set;
  * no deployment has changed that code or its types.
  */
 public final class CodeFingerprint {
-    /** Libraries reach thousands of classes. Those of the workflow's own jar are always hashed first. */
+    /** Limits on the number of hashed classes, as libraries reach thousands. The application's own come first. */
     private static final int OWN_MAX = 10_000;
 
     private static final int LIBRARIES_MAX = 500;
 
     private static final int LIBRARIES_OF_BEANS_MAX = 3_000;
 
-    /** The workflows of an application reach mostly the same classes. The heap can take the summaries back. */
+    /** Caches the summaries softly, because the workflows of an application reach mostly the same classes. */
     private static final ClassValue<SoftReference<Optional<Summary>>> SUMMARIES = new ClassValue<>() {
         @Override
         protected SoftReference<Optional<Summary>> computeValue(Class<?> type) {
@@ -161,7 +161,10 @@ public final class CodeFingerprint {
         return Classes.isOfJdk(type) && type.getMethods().length == 0;
     }
 
-    /** An upgrade of Muster changes no argument. The walk leaves its classes out, unless they are shaded in. */
+    /**
+     * Returns whether a class is part of Muster's API. The walk omits such classes unless they are shaded in, because
+     * an upgrade of Muster changes no argument.
+     */
     private static boolean isOfMuster(Class<?> type) {
         return type.getName().matches("io\\.muster\\.(cdi\\.|service\\.(\\w+\\.)?)?[A-Z][\\w$]*");
     }

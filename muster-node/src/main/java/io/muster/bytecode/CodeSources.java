@@ -20,12 +20,12 @@ import java.util.zip.ZipFile;
  */
 public final class CodeSources {
 
-    /** By identity of the loader's domain, because a development mode loads changed classes from the same place. */
+    /** Caches the hashes by protection domain, as a development mode loads changed classes from the same location. */
     private static final Map<Object, Long> KNOWN = Collections.synchronizedMap(new WeakHashMap<>());
 
     private CodeSources() {}
 
-    /** Returns the hash of the code that came with a class, or 0 for a class of the JDK. */
+    /** Returns the hash of all class files in the jar or directory of a class, or 0 for a class of the JDK. */
     public static long hash(Class<?> type) {
         if (type.getClassLoader() == null) {
             return 0;

@@ -16,7 +16,7 @@ final class ContentRules {
     private static final Pattern IGNORED_PATH =
             Pattern.compile("META-INF/(maven/.*|SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))");
 
-    /** Many jars have these files, and no code reads just the first of them. */
+    /** Matches the files that many jars have. No code reads only the first, so their order does not matter. */
     private static final Pattern IN_MANY_JARS =
             Pattern.compile("(?i)(META|OSGI)-INF/.*|.*module-info\\.class|(about|licen[cs]e|notice|readme)[^/]*");
 
@@ -55,7 +55,7 @@ final class ContentRules {
         return !IN_MANY_JARS.matcher(name).matches();
     }
 
-    /** Returns whether files are those of one library of Muster. A jar that Muster is shaded into has several. */
+    /** Returns whether file names are those of exactly one Muster library. A jar with Muster shaded in has several. */
     static boolean isMuster(Set<String> names) {
         return MUSTER_CLASSES.stream().filter(names::contains).count() == 1
                 && names.stream().allMatch(name -> !isClass(name) || name.startsWith("io/muster/"));

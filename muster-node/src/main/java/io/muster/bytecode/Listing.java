@@ -22,7 +22,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 
-/** The names and CRC-32 values of the files that count in one jar or directory. It is empty for Muster's own. */
+/**
+ * The names and CRC-32 values of the files in one jar or directory that {@code ContentRules} counts. The listing of a
+ * Muster library is empty.
+ */
 final class Listing {
     static final String SERVICES = "META-INF/services/";
 
@@ -104,7 +107,8 @@ final class Listing {
 
     private void readDirectory(Path root) throws IOException {
         writtenAtRunTime = Path.of("").toRealPath().startsWith(root);
-        // An empty entry of the class path means the working directory, which in a container is often the root.
+        // Do not walk the file system's root. An empty class path entry means the working directory, which in a
+        // container is often the root.
         for (Path file : root.getParent() == null ? List.<Path>of() : walk(root)) {
             String name = ContentRules.withoutClassesPrefix(root.relativize(file)
                     .toString()

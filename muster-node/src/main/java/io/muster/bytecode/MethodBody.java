@@ -102,7 +102,10 @@ public final class MethodBody {
         return region;
     }
 
-    /** Paths that throw are ignored. Otherwise one argument check would extend a region to the end of the method. */
+    /**
+     * Returns the post-dominators of each instruction. Paths that throw are ignored; otherwise one argument check would
+     * control all the rest of the method.
+     */
     private List<BitSet> postDominators() {
         if (postDominators != null) {
             return postDominators;

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes everything that can change what one method of a replicated bean does. This class is thread-safe.
  *
- * <p>A class is an <em>own</em> class if it is in the jar or directory of a bean. An own class counts if the method
- * reaches it, and without its debug information. Everything else in the {@link ApplicationContent} always counts. A
- * method of a bean counts only if reached code names it, if it overrides a method, or if the runtime calls it. If the
- * reached code looks up classes or methods by name, all own classes count.
+ * <p>A class is an <em>own</em> class if it is in the jar or directory of a bean. An own class is hashed, without its
+ * debug information, only if the method reaches it. Everything else in the {@link ApplicationContent} is always hashed.
+ * A method of a bean is hashed only if reached code names it, if it overrides a method, or if the runtime calls it. If
+ * the reached code looks up classes or methods by name, all own classes are hashed.
  */
 public final class MethodFingerprints {
 
@@ -71,7 +71,7 @@ public final class MethodFingerprints {
         return of(beans, implementations, producers, CodeFingerprint.of(beans, implementations, producers));
     }
 
-    /** Does the same with the outcome of the walk over the same classes. */
+    /** Returns the fingerprints, reusing the result of a {@code CodeFingerprint} walk over the same classes. */
     public static MethodFingerprints of(
             List<Class<?>> beans,
             Collection<Class<?>> implementations,
@@ -205,7 +205,10 @@ public final class MethodFingerprints {
             load(name).ifPresent(this::addType);
         }
 
-        /** Libraries are hashed whole. What they name counts for every method that reaches one of them. */
+        /**
+         * Adds the own classes that libraries refer to. Libraries are hashed whole, so these classes count for every
+         * method that reaches any library.
+         */
         private void addCalledByLibraries() {
             namedByLibraries.stream().filter(classes::has).forEach(this::addName);
             // The calls of a library are not decoded, so it may call any method of a bean.
@@ -224,7 +227,7 @@ public final class MethodFingerprints {
             }
         }
 
-        /** Adds a method of a bean, which the class in a reference declares or inherits. */
+        /** Adds the bean method with a signature that the class {@code owner} declares or inherits. */
         private void addMethod(Class<?> owner, String signature) throws IOException {
             for (Class<?> bean : beans) {
                 if (bean.isAssignableFrom(owner)) {
@@ -258,7 +261,7 @@ public final class MethodFingerprints {
                 reachesAll |= LOOKUP_TYPE.matcher(name).matches();
                 Classes.load(name, type).ifPresent(named -> {
                     addType(named);
-                    // An argument or the state can hold an object that unreached code has created.
+                    // Add the subtypes too: an argument or the state can hold an object that unreached code created.
                     classes.substitutes(named).forEach(this::addName);
                 });
             }

@@ -209,7 +209,7 @@ final class NormalizedClass {
         ByteBuffer names = file.declaration().position(file.offset(nameAndType));
         part.add(file.utf8(names.getChar()));
         part.addSignature(file.utf8(names.getChar()));
-        // The JVM calls the bootstrap method, so its lookup parameter is no sign of reflection in this part.
+        // Use a separate part: the JVM calls the bootstrap method, so its Lookup parameter is no sign of reflection.
         Part bootstrap = new Part();
         constant(file.bootstrapHandle(index), bootstrap);
         part.add(bootstrap.hash);
@@ -231,7 +231,10 @@ final class NormalizedClass {
         return count;
     }
 
-    /** Hashes the attributes that reflection shows. Those that list nested classes change with unrelated methods. */
+    /**
+     * Hashes the attributes that reflection shows, except the lists of nested classes, which change with unrelated
+     * methods.
+     */
     private void attributes(ByteBuffer in, Part part) throws IOException {
         for (int attributes = in.getChar(); attributes > 0; attributes--) {
             String name = file.utf8(in.getChar());

@@ -22,13 +22,16 @@ import org.jspecify.annotations.Nullable;
 /** The classes in the jars or directories of the replicated beans. It holds only their names, so that it
  * does not keep their loader alive. This class is thread-safe. */
 final class OwnClasses {
-    /** A larger application has shaded its libraries in. Its classes are not loaded, but hashed as they are. */
+    /**
+     * The maximum number of classes to load. A larger application has shaded its libraries in, so its files are hashed
+     * by checksum instead.
+     */
     private static final int CLASSES_MAX = 10_000;
 
     private static final Set<String> WRAPPER_ANNOTATIONS =
             Set.of("jakarta.interceptor.Interceptor", "jakarta.decorator.Decorator");
 
-    /** Loading all classes takes long, and the tests of an application start many nodes. */
+    /** Caches the instances, because loading all classes is slow and an application's tests start many nodes. */
     private static final Map<ClassLoader, Map<Set<String>, OwnClasses>> KNOWN = new WeakHashMap<>();
 
     private final Set<String> names = new HashSet<>();
@@ -39,10 +42,10 @@ final class OwnClasses {
     private long notLoaded;
     private @Nullable Long hashOfAll;
 
-    /** Returns the classes beside some beans, of which there is at least one. */
+    /** Returns the classes in the jars or directories of {@code beans}, which must not be empty. */
     static OwnClasses of(ApplicationContent content, List<Class<?>> beans) throws IOException {
         if (!content.listsOwnClasses()) {
-            // Which classes are known then depends on the beans.
+            // Do not cache: only the reachable classes are known, and they depend on the beans.
             return new OwnClasses(content, beans);
         }
         Set<String> sources = beans.stream().map(ClassPath::codeSource).collect(Collectors.toSet());
@@ -90,7 +93,9 @@ final class OwnClasses {
         return names.contains(name.replace('/', '.'));
     }
 
-    /** Returns the names of the subtypes of a type, or of the interceptors and decorators with that annotation. */
+    /**
+     * Returns the names of a type's subtypes or, for an annotation, of the interceptors and decorators that have it.
+     */
     List<String> substitutes(Class<?> type) {
         return substitutes.getOrDefault(type.getName(), List.of());
     }

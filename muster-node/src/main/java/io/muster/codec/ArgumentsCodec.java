@@ -132,8 +132,8 @@ public final class ArgumentsCodec {
     }
 
     /**
-     * Returns opaque identifiers of the parameters and nested members that are marked as sensitive. A view
-     * takes them to mask those values, even in another version of the application.
+     * Returns opaque identifiers of the parameters and nested members that are marked as sensitive. Code that displays
+     * arguments uses them to mask those values, even in another version of the application.
      */
     public Set<String> sensitiveFields() {
         return sensitiveFields;
@@ -144,7 +144,7 @@ public final class ArgumentsCodec {
         return names.get(parameter);
     }
 
-    /** Returns whether a parameter is annotated as sensitive, or described by some masks. */
+    /** Returns whether a parameter is annotated as sensitive, or {@code masks} requires masking it. */
     public boolean isSensitive(int parameter, Masks masks) {
         return annotated.get(parameter) || masks.mustMask(where, names.get(parameter), parameter, parameters.size());
     }

@@ -38,7 +38,7 @@ public final class CommandSchema {
     static final int ARGUMENTS = 7;
     static final int CALLS = 8;
 
-    /** The type of a part that {@link io.muster.Dropped} names. */
+    /** The type position of a part that is listed in {@link io.muster.Dropped}. */
     static final int DROPPED = -1;
 
     /**
@@ -73,8 +73,9 @@ public final class CommandSchema {
     }
 
     /**
-     * Returns the first part of a command that this build would lose or halt on, or null if there is none. An empty
-     * value is no loss. A method that this build never had is left to the comparison of command numbers.
+     * Returns the first part of a command that this schema's build would lose or halt on, or null if there is none.
+     * Dropping an empty value is not a loss. A method that the build never had is not reported, because the comparison
+     * of command numbers detects it.
      */
     public @Nullable String unknownPart(byte[] command) {
         try {
@@ -150,7 +151,7 @@ public final class CommandSchema {
             }
         }
         in.end();
-        // A decoder takes an unknown member beside a missing one for a rename, and halts.
+        // If one member is unknown and another is missing, a decoder assumes a rename and halts.
         return empty != null && known < type.members ? name(type, empty) : null;
     }
 

@@ -103,7 +103,7 @@ public final class FailureCodec {
         return problems;
     }
 
-    /** Returns whether the class of a name is one of the application's whose type or fields {@link #decode} loses. */
+    /** Returns whether {@link #decode} loses the type or some fields of the named application exception. */
     public boolean loses(String className) {
         FailureType type = registry.get(className);
         return !className.startsWith("java.")
@@ -121,7 +121,7 @@ public final class FailureCodec {
                 .toList();
     }
 
-    /** Returns whether a class is common or declared. */
+    /** Returns whether an exception class is registered, as a common JDK exception or a declared one. */
     public boolean knows(Class<?> type) {
         return registry.containsKey(type.getName());
     }

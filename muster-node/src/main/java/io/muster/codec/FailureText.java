@@ -25,7 +25,7 @@ final class FailureText {
         return wellFormed(names(thrown.getClass()).getFirst());
     }
 
-    /** Returns the binary names that an exception class has had by {@link Formerly}, and then its own. */
+    /** Returns the former binary names of an exception class, from {@link Formerly}, followed by its current name. */
     static List<String> names(Class<?> type) {
         Formerly formerly = type.getAnnotation(Formerly.class);
         String outer = type.getName()

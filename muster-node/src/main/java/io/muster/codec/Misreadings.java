@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Compares the types of a writer with those of a reader. Two types of one family, such as two integers or two records,
- * convert if their parts do. Any other pair is misread if the reader accepts the MessagePack format of the writer.
+ * Finds the stored types that a reading build would decode with a different meaning. Two types of one family, such as
+ * two integers or two records, are compatible if their parts are. Any other pair is misread if the reader accepts the
+ * MessagePack format of the writer.
  */
 final class Misreadings {
     private static final int TEXTS_MAX = 20;
@@ -37,7 +38,7 @@ final class Misreadings {
     // A queue instead of recursion, because an untrusted description may be nested to any depth.
     private final Deque<Pair> pending = new ArrayDeque<>();
 
-    /** The positions of two types, and the innermost member or the place that has them. */
+    /** The positions of a written and a read type. {@code where} names the innermost member or place that has them. */
     private record Pair(String where, int from, int to) {}
 
     Misreadings(List<StoredType> written, List<StoredType> read) {
@@ -97,7 +98,7 @@ final class Misreadings {
     private boolean isMisread(String where, StoredType writer, StoredType reader) {
         if (isSequence(writer) && isSequence(reader)) {
             add(where, element(writer), element(reader));
-            // A set drops the duplicates.
+            // Reading another sequence as a set is a misreading, because the set drops duplicates.
             return reader.kind() == StoredType.Kind.SET
                     && writer.kind() != StoredType.Kind.SET
                     && !Collections.disjoint(formats(written, element(writer)), formats(read, element(reader)));
@@ -143,7 +144,7 @@ final class Misreadings {
 
     private static boolean converts(StoredType writer, StoredType reader) {
         if (format(writer) == Format.STRING && format(reader) == Format.STRING && !is(reader, "Locale")) {
-            // The text is kept, or refused. Only Locale accepts any text and drops what it does not understand.
+            // The reader keeps the text or rejects it. Only Locale accepts any text and drops what it does not know.
             return isText(writer) || isText(reader) || writer.name().equals(reader.name());
         }
         if (writer.kind() != StoredType.Kind.SCALAR || reader.kind() != StoredType.Kind.SCALAR) {
@@ -183,7 +184,10 @@ final class Misreadings {
         return true;
     }
 
-    /** A snapshot may hold a collection in a map, and a map in an array; see {@link CollectionForms}. */
+    /**
+     * Returns whether the reader accepts a value's snapshot form, which may encode a collection as a map, or a map as
+     * an array; see {@link CollectionForms}.
+     */
     private boolean fitsWithForm(StoredType writer, StoredType reader) {
         if ((writer.kind() == StoredType.Kind.LIST || writer.kind() == StoredType.Kind.SET)
                 && reader.kind() == StoredType.Kind.MAP) {
@@ -248,7 +252,7 @@ final class Misreadings {
         return type.kind().elements == 1;
     }
 
-    /** Returns the position of the elements of a sequence, or of the values of a map. */
+    /** Returns the position of a sequence's element type, or of a map's value type. */
     private static int element(StoredType type) {
         return type.elements().getLast();
     }

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what the current thread finds that a snapshot cannot keep. Each finding names a field and a remedy, and
- * quotes no value.
+ * Collects, on the current thread, findings about values that a snapshot cannot preserve. Each finding names a field
+ * and a remedy, and quotes no value.
  *
  * <p>Open an instance in a {@code try}-with-resources statement. Instances can be nested; only the innermost collects.
  */
@@ -23,7 +23,8 @@ public final class StateFindings implements AutoCloseable {
     private final TreeSet<String> changes = new TreeSet<>();
     private final TreeSet<String> failures = new TreeSet<>();
 
-    // A capture that outgrows the memory is repeated to the disk, and then needs the same survey.
+    // The states that were last surveyed. A snapshot that outgrows the memory is written again to disk, and then reuses
+    // their survey.
     private @Nullable Object surveyed;
     private @Nullable Object survey;
     private boolean brief;
@@ -37,8 +38,8 @@ public final class StateFindings implements AutoCloseable {
     /**
      * Starts to collect the findings of a snapshot. The state must not change until this instance is closed.
      *
-     * @param olderMember a member whose Muster release may not read subclasses, or null. The snapshot fails rather than
-     *     let that member restore another state.
+     * @param olderMember a member whose Muster release may be unable to read subclasses, or null. The snapshot fails
+     *     rather than let that member restore a different state.
      */
     public static StateFindings ofSnapshot(@Nullable String olderMember) {
         return open(new StateFindings(false, olderMember));
@@ -54,7 +55,7 @@ public final class StateFindings implements AutoCloseable {
         return findings;
     }
 
-    /** Returns the survey of some states. The current snapshot, if any, surveys them only once. */
+    /** Returns the result of {@code surveyor} for some states. During a snapshot, it is computed only once. */
     @SuppressWarnings("unchecked") // equal states have the same kind of survey
     public static <S, R> R survey(S states, Function<S, R> surveyor) {
         StateFindings current = CURRENT.get();
@@ -68,12 +69,12 @@ public final class StateFindings implements AutoCloseable {
         return (R) Objects.requireNonNull(current.survey);
     }
 
-    /** Makes the capture fail as soon as it proves to be large, instead of surveying the whole state. */
+    /** Makes the snapshot fail as soon as the state proves large, instead of surveying all of it. */
     public void giveUpIfLarge() {
         brief = true;
     }
 
-    /** Records the field at which a capture has become too large to be brief. Returns whether it must give up. */
+    /** Records the field at which the state proved too large for a quick snapshot. Returns whether to give up. */
     public static boolean addLarge(String field) {
         StateFindings current = CURRENT.get();
         if (current != null && current.largeField == null) {
@@ -82,7 +83,7 @@ public final class StateFindings implements AutoCloseable {
         return current != null && current.brief;
     }
 
-    /** Returns the field at which the capture has become too large to be brief, or null if it has not. */
+    /** Returns the field at which the state proved too large for a quick snapshot, or null if it did not. */
     public @Nullable String largeField() {
         return largeField;
     }

@@ -50,7 +50,7 @@ public final class StoredTypes {
     }
 
     /**
-     * Describes the types of some places.
+     * Describes the types of some places, which are the fields and methods whose values are stored.
      *
      * @param places the codec of each field, or the codecs of each method's arguments, under each accepted name
      */
@@ -73,7 +73,7 @@ public final class StoredTypes {
         Misreadings found = new Misreadings(types, reader.types);
         places.forEach((place, written) -> {
             List<Integer> read = reader.places.get(place);
-            // Decoding refuses another number of arguments.
+            // Skip a changed number of arguments, because decoding rejects it.
             if (read != null && read.size() == written.size()) {
                 for (int i = 0; i < written.size(); i++) {
                     found.compare(place, written.get(i), read.get(i));

@@ -93,8 +93,8 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Returns the bytes that earlier releases wrote for an encoded value. They sorted more of a value that is stored as
-     * JSON, so the result serves only for a comparison.
+     * Re-encodes a value as earlier releases did. They sorted more parts of a value that is stored as JSON, so use the
+     * result only for comparison.
      *
      * @throws MalformedValueException if the bytes are not a value of this type
      */
@@ -195,7 +195,7 @@ public final class TypeCodec<T> {
         try {
             return (T) NoteReader.next(in, (Shape<Object>) shape, initial);
         } catch (MalformedValueException e) {
-            // The message begins with the path of the field.
+            // Say "this field", because the message already begins with the field's path.
             throw MalformedValueException.of(where, in, e.within("this field"));
         } catch (RuntimeException e) {
             throw MalformedValueException.of(where, in, e);
@@ -260,8 +260,8 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Returns an opaque identifier for each member of this type that is marked as sensitive. A view takes them
-     * to mask those members. Each is under 400 bytes and stable across versions, so it can be stored.
+     * Returns an opaque identifier for each member of this type that is marked as sensitive. Code that displays values
+     * uses them to mask those members. Each is under 400 bytes and stable across versions, so it can be stored.
      */
     public Set<String> sensitiveFields() {
         Set<String> known = sensitiveFields;

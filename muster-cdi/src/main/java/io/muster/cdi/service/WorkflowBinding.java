@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds, checks and registers {@link Workflow} beans and {@link Activity} methods. */
 final class WorkflowBinding implements ServiceBinding {
-    /** Applies the checks of the registration at deployment. Its code is never called. */
+    /** A catalog that only validates the declarations at deployment. The code registered in it is never called. */
     private final WorkflowCatalog trial = new WorkflowCatalog();
 
     private final Map<Class<?>, WorkflowOptions> workflows = new LinkedHashMap<>();
@@ -67,7 +67,7 @@ final class WorkflowBinding implements ServiceBinding {
             inspection.enable(Service.WORKFLOWS);
             workflow(bean, workflow, inspection);
             if (TestDoubles.enabled(inspection.config())) {
-                // A test may deploy a producer of a mock, and not the bean that it stands for.
+                // Inspect the field types too: a test may deploy a producer of a mock instead of the mocked bean.
                 TestDoubles.fields(bean).forEach(field -> inspectActivities(field.getType(), inspection));
             }
         }
@@ -270,7 +270,7 @@ final class WorkflowBinding implements ServiceBinding {
                     () -> ClassMembers.invoke(standIn.method(), standIn.object(), arguments));
         }
 
-        /** A spy or a fake may run SQL, so a test double still gets a database that answers. */
+        /** Skips the database only for a test double, and only if it has never answered: a spy or fake may run SQL. */
         @Override
         public boolean skipsDatabase() {
             return reachesDouble() && !database.hasAnswered();
@@ -289,7 +289,10 @@ final class WorkflowBinding implements ServiceBinding {
         }
     }
 
-    /** The container knows all beans, whereas a CDI Lite build records only those that use Muster. */
+    /**
+     * Returns the bean classes, except those of the services. It asks the container, because a CDI Lite build records
+     * only the beans that use Muster.
+     */
     private static List<Class<?>> implementations(BeanAccess beans) {
         return beans.container().getBeans(Object.class, Any.Literal.INSTANCE).stream()
                 .<Class<?>>map(Bean::getBeanClass)
@@ -297,7 +300,10 @@ final class WorkflowBinding implements ServiceBinding {
                 .toList();
     }
 
-    /** Otherwise a bean would be created by its first call, where the services refuse its initialization. */
+    /**
+     * Creates the activity beans before a workflow runs. Otherwise a bean would be created by its first call, on the
+     * workflow's thread, where its initialization must not call the services.
+     */
     private void instantiateActivities(BeanAccess beans) {
         if (instantiated) {
             return;

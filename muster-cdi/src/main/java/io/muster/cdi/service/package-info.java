@@ -1,6 +1,6 @@
 /**
- * Binds the services to CDI with what CDI Lite has: beans, producers and interceptors. The bean code reaches
- * them only through {@link io.muster.cdi.extension.model.Addon}.
+ * Binds the services to CDI using only CDI Lite features: beans, producers and interceptors. The code for replicated
+ * beans reaches the services only through {@link io.muster.cdi.extension.model.Addon}.
  *
  * <p>This package is internal: it may change in any release.
  */

@@ -38,14 +38,14 @@ public final class MalformedValueException extends RuntimeException {
         this.local = local;
     }
 
-    /** Returns the failure for bytes that a value of another type may have. */
+    /** Returns the exception for bytes that may encode a value of another type. */
     public static MalformedValueException mismatch(Unpacker in, String reason) {
         MalformedValueException failure = in.malformed(reason);
         failure.mismatch = true;
         return failure;
     }
 
-    /** Notes the member that was being decoded, unless a member inside it is noted. */
+    /** Records the member that was being decoded, unless a nested member is already recorded. */
     public MalformedValueException within(String name) {
         if (member == null) {
             member = name;
@@ -55,7 +55,7 @@ public final class MalformedValueException extends RuntimeException {
 
     private String explained() {
         String message = String.valueOf(getMessage());
-        // The caller knows the remedy for a value that is no member.
+        // Add the remedy only for a member. For any other value, the caller knows the remedy.
         return mismatch && member != null
                 ? message + ". If the type of " + member
                         + " has changed, restore it, or add a member with a new name and convert"
@@ -80,8 +80,8 @@ public final class MalformedValueException extends RuntimeException {
     }
 
     /**
-     * Returns whether a failure, or its cause, says that a value was rejected by code that may judge otherwise on
-     * another node with the same classes. That is a constructor, a codec of the application, or a factory of the JDK.
+     * Returns whether a failure, or its cause, reports a rejection that may not occur on another node with the same
+     * classes. Such rejections come from a constructor, a codec of the application, or a factory of the JDK.
      */
     public static boolean isLocal(Throwable failure) {
         return failure instanceof MalformedValueException known

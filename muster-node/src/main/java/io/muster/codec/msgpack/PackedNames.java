@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param <T> what a name stands for
  */
 public final class PackedNames<T> {
-    /** Limits the comparisons for one name. */
+    /** The maximum number of registered names of one length, which limits the comparisons in a lookup. */
     private static final int CANDIDATES_MAX = 8;
 
-    /** By the low bits of the first byte, which are the length of a short string. */
+    /** The names, indexed by the low five bits of their first byte, which hold the length of a short string. */
     private final List<List<Map.Entry<byte[], T>>> byLength = new ArrayList<>();
 
     /** Registers the value of a name, which is given as a MessagePack string. */

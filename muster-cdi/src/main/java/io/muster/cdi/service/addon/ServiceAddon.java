@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The only {@link Addon}. {@link Addon#create} has the name of this class. */
+/** The only implementation of {@link Addon}. {@link Addon#create} loads this class by name. */
 public final class ServiceAddon implements Addon {
     private @Nullable Boolean adopts;
 

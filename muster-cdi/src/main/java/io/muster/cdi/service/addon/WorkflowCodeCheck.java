@@ -68,7 +68,10 @@ final class WorkflowCodeCheck {
                 || code.getDeclaringClass().isAnnotationPresent(DeterminismReviewed.class);
     }
 
-    /** An annotation on the declared type, or on its method, covers all implementations. */
+    /**
+     * Returns whether the target of a call is {@code @DeterminismReviewed}. An annotation on the declared type, or on
+     * its method, covers all implementations.
+     */
     private static boolean reviewed(Class<?> declared, Class<?> receiver, Executable target) {
         return reviewed(target)
                 || Stream.of(declared, receiver).anyMatch(type -> type.isAnnotationPresent(DeterminismReviewed.class))
@@ -107,7 +110,10 @@ final class WorkflowCodeCheck {
         return true;
     }
 
-    /** Libraries, such as loggers, read clocks and catch everything for their own purposes. */
+    /**
+     * Returns whether a method belongs to the application. Libraries such as loggers are not checked, because they read
+     * clocks and catch everything for their own purposes.
+     */
     private boolean own(Executable method) {
         return Classes.sameApplication(method.getDeclaringClass(), workflow);
     }
@@ -140,7 +146,10 @@ final class WorkflowCodeCheck {
         }
     }
 
-    /** The compiler catches Throwable for try-with-resources and for record patterns, and throws again. */
+    /**
+     * Returns whether the compiler generated a handler, which catches {@code Throwable} and rethrows it. It does so for
+     * try-with-resources and record patterns.
+     */
     private static boolean generated(MethodBody body, MethodBody.Handler handler) {
         return body.instructions().stream()
                 .skip(handler.target())

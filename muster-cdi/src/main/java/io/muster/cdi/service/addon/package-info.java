@@ -1,6 +1,6 @@
 /**
- * Adds the services to the bean code: it passes the classes of an application to the bindings, and checks the code of
- * its workflows.
+ * Connects the services to the CDI extensions: it passes the classes of an application to the service bindings, and
+ * checks the code of its workflows.
  *
  * <p>This package is internal: it may change in any release.
  */
