@@ -11,8 +11,9 @@ import java.util.function.LongPredicate;
  * Decides whether a replica's state is in dispute, so that it must not be copied.
  *
  * <p>A dispute opens when the state differs from that of a peer of the same build. It ends when a majority of the
- * replicas has agreed with the state since, when the state is replaced, or when an operator chooses it. The {@link
- * ReplicaBuilds} keeps an open dispute across restarts if it is stored, because a restart forgets the comparisons.
+ * replicas has agreed with the state since, when the state is replaced, or when an operator chooses it. A restart
+ * forgets the comparisons, so an open dispute is kept in {@link ReplicaBuilds}, which survives restarts if it is
+ * stored.
  */
 @ConfinedTo("apply")
 final class Dispute {
@@ -23,7 +24,7 @@ final class Dispute {
         // The first index of the current difference, or 0.
         long differsFrom;
         long agreedAt;
-        // Whether different results have come from equal states, so that further ones prove nothing.
+        // Whether results once differed although the states were equal. Differing results then prove nothing.
         boolean resultsVary;
     }
 
@@ -43,7 +44,7 @@ final class Dispute {
         this.self = self;
     }
 
-    /** Thread-safe. */
+    /** Returns whether the state is in dispute. Thread-safe. */
     boolean isOpen() {
         return builds.disputedAt() != 0;
     }
@@ -91,7 +92,10 @@ final class Dispute {
         return isMajority(members, key -> key == self || agrees(key, index));
     }
 
-    /** Returns whether a test holds for most voters that have a state. One that differs still counts on standby. */
+    /**
+     * Returns whether {@code test} holds for a majority of the voters that have a state. A voter whose state differs is
+     * counted even if it is on standby.
+     */
     boolean isMajority(Membership members, LongPredicate test) {
         List<Long> voters = members.electorate().voters().keys().stream()
                 .filter(key -> key == self || differs(key) || rollout.isReplica(members, key))

@@ -110,7 +110,7 @@ public final class DivergenceDetector {
         return repair != null ? Verdict.REJECTED : isDisputed() ? Verdict.DISPUTED : Verdict.SOUND;
     }
 
-    /** Returns whether no state has been chosen yet. Thread-safe. */
+    /** Returns whether this replica's state is disputed and no state has been chosen as right yet. Thread-safe. */
     public boolean isOpenDispute() {
         return verdict() == Verdict.DISPUTED;
     }
@@ -119,7 +119,7 @@ public final class DivergenceDetector {
         return repair != null || (repairs() && dispute.isOpen());
     }
 
-    /** Returns whether a majority decides which state is right. Thread-safe. */
+    /** Returns whether automatic repair is enabled and not suspended by a rollout. Thread-safe. */
     public boolean isSettled() {
         return repairs() && !rollout.isUnsettled();
     }
@@ -129,7 +129,7 @@ public final class DivergenceDetector {
         return repair;
     }
 
-    /** Returns the lowest index of a snapshot that cannot hold the disputed state. Thread-safe. */
+    /** Returns the lowest index at which a snapshot is certain not to hold the disputed state. Thread-safe. */
     public long undisputedFrom() {
         return context.builds().disputedUpTo() + 1;
     }
@@ -190,7 +190,8 @@ public final class DivergenceDetector {
     }
 
     /**
-     * Sends the checkpoints of a batch that has taken effect. Those of a discarded batch would differ for no reason.
+     * Sends the checkpoints of a batch once it has taken effect. Those of a discarded batch would show false
+     * differences.
      */
     public void onBatchApplied() {
         for (int i = 0; i < unpublished.size() && repair == null; i++) {
@@ -215,7 +216,10 @@ public final class DivergenceDetector {
         difference = null;
     }
 
-    /** Ends the dispute and the repair if a snapshot or a base at an index has come from another replica. */
+    /**
+     * Ends the dispute and the repair after another replica's snapshot or base at {@code index} has replaced the state.
+     * Does nothing if the index is so low that it may hold the disputed state.
+     */
     public void onReplaced(long index) {
         Repair ended = repair;
         if (index < undisputedFrom()) {
@@ -282,7 +286,7 @@ public final class DivergenceDetector {
         history.inspectIfDue();
         publish(history.takeFinished());
         if (repair == null && lastTicked == state.lastIndex() && hasPeers()) {
-            // A repetition during a rollout would report differences that are about to end.
+            // Do not resend unchanged hashes during a rollout: they would report differences that are about to end.
             publish(history.takeIdle(!rollout.isUnsettled() || isDisputed()));
         }
         lastTicked = state.lastIndex();
@@ -306,12 +310,15 @@ public final class DivergenceDetector {
      */
     public void repairFrom(List<Long> donors, boolean chosen) {
         dispute.open();
-        // The peers warn until they see an equal digest, and an idle peer does not ask for one.
+        // Request a digest, because the peers warn until they see an equal one, and an idle peer does not ask.
         history.requestDigest();
         repair = new Repair(donors, chosen);
     }
 
-    /** Ends the dispute, because an operator has chosen this state. The peers' states up to an index do not count. */
+    /**
+     * Ends the dispute, because an operator has chosen this replica's state. The peers' reports up to the index {@code
+     * othersApplied} are ignored from now on.
+     */
     public void onChosen(long othersApplied) {
         exchange.forgetReports(othersApplied);
         onRestored(logMillis);

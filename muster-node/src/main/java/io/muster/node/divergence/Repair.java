@@ -25,7 +25,7 @@ public final class Repair {
         return chosen;
     }
 
-    /** Records whether no donor has offered its state for long. */
+    /** Sets whether the repair is stalled, because no donor has offered its state for a long time. */
     public void stalled(boolean now) {
         stalled = now;
     }

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the commands that a start replays with other code than first applied them.
+ * Warns when a restart replays commands with code other than the code that first applied them.
  *
  * <p>An orderly stop records the replica's hashes. A replay that arrives at the same state is harmless, and is not
- * reported. Any other report lasts until the process ends or an operator chooses a state.
+ * reported. Any other warning lasts until the process ends or an operator chooses a state.
  */
 @ConfinedTo("apply")
 public final class ReplayCheck {
@@ -56,7 +56,7 @@ public final class ReplayCheck {
         return known == null ? List.of() : known.writes;
     }
 
-    /** Records an entry, which ran the write {@code method} unless that is empty. */
+    /** Records an applied entry. {@code method} names the write that it ran, or is empty if it ran none. */
     void onApplied(long index, String method, long historyHash) {
         results = historyHash;
         lastCommand = method.isEmpty() ? lastCommand : index;

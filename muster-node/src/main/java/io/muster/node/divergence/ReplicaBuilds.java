@@ -9,18 +9,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node remembers across restarts about the builds that have applied the entries of one group. Thread-safe.
  *
- * <p>A replica is <i>unsettled</i> from the moment at which it changes its build or meets another, until its state has
- * agreed with that of every other replica. A majority proves nothing meanwhile, because two replicas that ran the old
- * build may have lost the same value.
+ * <p>A replica is <i>unsettled</i> from when it changes its build, or meets a peer with another build, until its state
+ * has agreed with that of every other replica. A majority proves nothing meanwhile, because two replicas that ran the
+ * old build may have lost the same value.
  */
 public final class ReplicaBuilds {
     private static final int RUNS_MAX = 8;
 
     /**
-     * The entries that one build applied first, which end at {@code last} and follow those of the previous run.
+     * A range of entries that one build was the first to apply. It starts after the previous run and ends at {@code
+     * last}.
      *
      * @param build the build's fingerprint, or 0 if several builds applied the entries
-     * @param hashes the replica's hashes at {@code last}, or null if it did not stop in order
+     * @param hashes the replica's hashes at {@code last}, or null if there was no orderly stop
      */
     record Run(long build, long last, @Nullable Hashes hashes) {}
 
@@ -62,7 +63,8 @@ public final class ReplicaBuilds {
     public synchronized ReplicaBuilds start(long fingerprint, long snapshotIndex, long lastIndex) {
         startSnapshot = snapshotIndex;
         appliedBefore = stop == null ? lastIndex : stop.last;
-        // The first entry holds only the initial members. With an active release, other code applies nothing.
+        // A new build is harmless if the log has only entry 1, the initial members. It is also harmless with an active
+        // release, because other builds then apply nothing.
         if (fingerprint != build && lastIndex > 1 && !released) {
             unsettled = true;
             if (build != 0) {
@@ -89,7 +91,10 @@ public final class ReplicaBuilds {
         stop = applied < appliedBefore ? null : new Run(build, applied, hashes);
     }
 
-    /** With an active release, all replicas have begun with one state and apply it with one build. */
+    /**
+     * Returns whether this replica is unsettled. It never is with an active release, because all replicas then start
+     * from one state and apply entries with one build.
+     */
     boolean isUnsettled() {
         return unsettled && !released;
     }
@@ -122,7 +127,7 @@ public final class ReplicaBuilds {
         return released;
     }
 
-    /** Records that the group has an active release, which it then keeps. */
+    /** Records permanently that the group has an active release. */
     void released() {
         if (!released) {
             released = true;
@@ -165,7 +170,7 @@ public final class ReplicaBuilds {
             runs.add(run(in));
         }
         stop = in.bool() ? run(in) : null;
-        // The id of the next group is never nil.
+        // A nil marks the optional disputedAt. It cannot be mistaken for the next group's id, which is never nil.
         disputedAt = in.remaining() > 0 && in.nil() ? in.integer() : 0;
         return this;
     }

@@ -109,11 +109,14 @@ final class Rollout {
         Set<Long> others = new HashSet<>(disagreeing);
         (agrees ? agreeing : others).add(peer);
         (agrees ? others : agreeing).remove(peer);
-        // A replica that refused reads in the middle of a rollout would stop it with mixed builds.
+        // Refuse no reads while builds are mixed, because that would stall the rollout halfway.
         disagreeing = isMixed() ? Set.of() : Set.copyOf(others);
     }
 
-    /** Settles this replica if it can. Returns true when it finds that all replicas run one build again. */
+    /**
+     * Marks this replica as settled if all replicas run its build and agree with its state. Returns true when it first
+     * finds that all replicas run one build again.
+     */
     boolean update(Membership members) {
         sameBuild.keySet().removeIf(peer -> !isReplica(members, peer));
         if (!isUnsettled() || members.members().isEmpty()) {

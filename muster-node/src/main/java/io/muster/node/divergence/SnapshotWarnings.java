@@ -21,7 +21,8 @@ public final class SnapshotWarnings {
 
     private final String group;
 
-    // An inspection sees the current state, but only its first values. A snapshot sees all values of an earlier state.
+    // The findings of the last inspection and of the last snapshot. An inspection sees the current state, but only a
+    // limited number of values per field. A snapshot sees all values, but of an earlier state.
     private List<String> inspectedFailures = List.of();
     private List<String> inspectedChanges = List.of();
     private @Nullable String snapshotFailure;

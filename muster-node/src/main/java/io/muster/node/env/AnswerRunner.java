@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Completes the futures of asynchronous calls, many on one virtual thread.
  *
- * <p>A caller's stage may block, and must not delay other callers. So whenever answers wait, one spare thread has been
- * started and has not begun yet. It takes over when the running thread blocks or a carrier is free. Thread-safe.
+ * <p>A caller's dependent stage may block, and must not delay other callers. So whenever completions are queued, one
+ * spare thread has been started but is not running yet. It takes over when the running thread blocks or a carrier
+ * thread is free. Thread-safe.
  */
 public final class AnswerRunner {
     /** The name of the threads that complete the futures of asynchronous calls, and so run the callers' callbacks. */

@@ -82,7 +82,7 @@ final class CoarseParking {
                 left = nanos - (System.nanoTime() - start)) {
             park(future, left);
         }
-        // This unlinks the stage from a future that is still open, and may be awaited many times.
+        // Unlink the anyOf stage from the future, which may stay incomplete and be awaited many times.
         givenUp.complete(true);
         if (!future.isDone() && Thread.interrupted()) {
             throw new InterruptedException();

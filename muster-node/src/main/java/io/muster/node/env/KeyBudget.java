@@ -4,11 +4,13 @@ import io.muster.apply.IdempotencyKeys;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The heap that the idempotency keys of all groups of a node may take. This class is thread-safe. */
+/** The limit on the heap that the idempotency keys of all groups of a node may use. This class is thread-safe. */
 public final class KeyBudget {
-    /** A node may have thousands of groups, so their sum is reused for this long. */
+    /** How long the computed total size of all keys is cached, because a node may have thousands of groups. */
     private static final long REUSE_MILLIS = 100;
-    /** The heap that the objects of a key took in releases without a budget, beyond its packed form. */
+    /**
+     * The extra bytes of heap that one key needed in earlier releases, which stored keys as objects and had no budget.
+     */
     private static final int UNPACKED_OVERHEAD = 180;
 
     private final long maxBytes;
@@ -21,15 +23,15 @@ public final class KeyBudget {
     /**
      * Creates a budget.
      *
-     * @param unpackedMax the budget is not enforced while the keys, as objects, would take less than this; so large
-     *     results that earlier releases had room for are not refused
+     * @param unpackedMax the budget is not enforced while the keys, if stored as objects, would need fewer bytes than
+     *     this. Large results that fitted in earlier releases are thus not refused
      */
     public KeyBudget(long maxBytes, long unpackedMax) {
         this.maxBytes = maxBytes;
         this.unpackedMax = unpackedMax;
     }
 
-    /** Sets the source of the tables of this node's groups. */
+    /** Sets the supplier of the idempotency key tables of all groups on this node. */
     public void cover(Supplier<List<IdempotencyKeys>> all) {
         tables = all;
     }
@@ -38,12 +40,12 @@ public final class KeyBudget {
         return maxBytes;
     }
 
-    /** Returns the heap of the keys that have not expired at a time. */
+    /** Returns the bytes of heap used by the keys that have not expired at the time {@code now}. */
     public long bytesAt(long now) {
         return tables.get().stream().mapToLong(table -> table.bytesAt(now)).sum();
     }
 
-    /** Returns whether no new key fits at a time. Only the event loop calls this method. */
+    /** Returns whether the budget has no room for a new key at the time {@code now}. Only the event loop calls this. */
     public boolean isExhausted(long now) {
         if (Math.abs(now - checkedAt) >= REUSE_MILLIS) {
             checkedAt = now;
@@ -57,7 +59,7 @@ public final class KeyBudget {
         return exhausted;
     }
 
-    /** Like {@link #isExhausted}, without the allowance for large results. */
+    /** Like {@link #isExhausted}, but ignores the allowance that {@code unpackedMax} makes for large results. */
     public boolean isReached(long now) {
         return isExhausted(now) || reached;
     }

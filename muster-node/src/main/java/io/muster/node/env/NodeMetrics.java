@@ -62,7 +62,7 @@ public final class NodeMetrics {
         return new KeyBudget(RuntimeKeys.keyBudget(config, heap), set ? 0 : heap / 4 * 3);
     }
 
-    /** Returns the count of the heap that idempotency keys take. */
+    /** Returns the node's heap budget for idempotency keys. */
     public KeyBudget keyBudget() {
         return keyBudget;
     }

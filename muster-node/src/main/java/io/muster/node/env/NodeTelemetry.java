@@ -166,7 +166,7 @@ public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource {
         return sampleEvery > 0 && !spans.equals(Tracer.NONE);
     }
 
-    /** Returns the spans under which this node traces its part in the writes of all nodes. */
+    /** Returns the parent spans of the cluster's recently traced writes, to which this node attaches its own spans. */
     public WriteParents parents() {
         return parents;
     }
@@ -182,14 +182,20 @@ public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource {
                 : null;
     }
 
-    /** Returns the text that announces the span of a caller's write, or null. Call it on the caller's thread. */
+    /**
+     * Returns the W3C trace context that tells other nodes about the span of a caller's write, or null. Call it on the
+     * caller's thread.
+     */
     public @Nullable String announcement(Tracer.Span span) {
         String parent = span.traceParent();
         String state = parent == null ? null : tracer.traceState();
         return state == null || state.length() > WriteParents.STATE_BYTES_MAX ? parent : parent + '\n' + state;
     }
 
-    /** Sampling depends only on the command id, so a node that has missed the announcement traces the same writes. */
+    /**
+     * Returns whether a write is sampled for tracing. This depends only on the command id, so a node that has not been
+     * told of the caller's span traces the same writes.
+     */
     private boolean isSampled(CommandId id) {
         return Math.floorMod(id.session() + id.sequence(), sampleEvery) == 0;
     }
@@ -218,7 +224,7 @@ public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource {
             String[] parts = parent.split("\n", 2);
             return tracer.start(parts[0], parts.length > 1 ? parts[1] : null, trace, name, attributes);
         } catch (MalformedEnvelopeException e) {
-            // Applying the entry reports this.
+            // Ignore the malformed entry, which is reported when it is applied.
             return null;
         }
     }

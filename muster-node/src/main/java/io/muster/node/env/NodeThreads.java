@@ -32,7 +32,7 @@ public record NodeThreads(Worker loop, Worker log, List<Worker> appliers, Worker
             loop.start();
         } catch (OutOfMemoryError e) {
             stop();
-            // The caller releases the files next, which these threads use.
+            // Wait for the threads to end, because the caller next releases the files that they use.
             Stream.concat(Stream.of(maintenance, snapshotWorker, log), appliers.stream())
                     .forEach(worker -> worker.join(JOIN_NANOS));
             NotReadyException refused = new NotReadyException(

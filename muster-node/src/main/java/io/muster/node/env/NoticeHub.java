@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The applier passes one batch per iteration. Each subscriber has its own bounded queue, and a thread only while
  * that queue is not empty. Thread-safe.
  *
- * <p>This class shares no queue with {@link EventHub}. A full queue is replaced by one reset here, whereas there it
- * drops and counts single events, and the two use different kinds of threads.
+ * <p>This class shares no queue with {@link EventHub}, because the two use different kinds of threads and handle
+ * overflow differently. This class replaces a full queue by one reset, whereas {@code EventHub} drops and counts single
+ * events.
  */
 public final class NoticeHub {
     /**

@@ -12,10 +12,16 @@ import java.util.function.LongSupplier;
  * <p>All groups of the services share this time, because they pass deadlines to each other. Thread-safe.
  */
 public final class ServiceTime {
-    /** Log time waits out a smaller lead, which an ordinary difference between clocks can cause. */
+    /**
+     * How far log time must be ahead of the clock before it runs on by itself. With a smaller lead, which ordinary
+     * clock skew can cause, it stands still until the clock catches up.
+     */
     private static final long LEAD_MIN_MILLIS = 60_000;
 
-    /** Also with a monotonic clock that is a tenth too fast, the time of day catches up. */
+    /**
+     * The monotonic nanoseconds per millisecond of log time while that runs ahead. At this rate the time of day catches
+     * up even if the monotonic clock is a tenth too fast.
+     */
     private static final long NANOS_PER_MILLI = 1_250_000;
 
     private final InstantSource clock;
@@ -23,9 +29,9 @@ public final class ServiceTime {
     private volatile Reading latest;
 
     /**
-     * A log time, and the monotonic time at which this node has seen it.
+     * A log time, and the monotonic time at which this node saw it.
      *
-     * @param runs whether a lead has been large enough to let log time run on
+     * @param runs whether log time advances by itself, because it has been far enough ahead of the clock
      */
     private record Reading(long millis, long seenAt, boolean runs) {}
 

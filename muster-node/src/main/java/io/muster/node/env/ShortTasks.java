@@ -30,7 +30,8 @@ public final class ShortTasks {
 
     ShortTasks(ThreadFactory threads) {
         this.threads = threads;
-        // The first virtual thread initializes JDK classes that start threads, and a failure there is permanent.
+        // Create a thread early: the first virtual thread initializes JDK classes that start threads, and a failure of
+        // that initialization is permanent.
         Thread unused = threads.newThread(() -> {});
     }
 

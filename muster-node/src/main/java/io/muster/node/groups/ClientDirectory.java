@@ -142,7 +142,7 @@ public final class ClientDirectory {
         LeaderReport before = group.driver().placement().report();
         if (report.commit().term() > before.commit().term()
                 && report.commit().index() < before.commit().index()) {
-            // A leader reports only after it has committed all entries of earlier terms.
+            // The log has gone back, because a new leader reports only after committing all entries of earlier terms.
             regression = shorterLog(group);
             return;
         }
@@ -156,7 +156,8 @@ public final class ClientDirectory {
             }
             return;
         }
-        // A deposed leader stops reporting within an election timeout.
+        // A deposed leader stops reporting within an election timeout. Outdated reports that go on for longer show that
+        // the log has gone back.
         long now = node.environment().nanoTime();
         Older older = olderSince.merge(id, new Older(now, now), (known, next) -> known.until(now, 3 * periodNanos));
         if (older.last - older.first > 9 * periodNanos) {

@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One group, as an agent outside the event loop and the applier reaches it. Thread-safe. */
+/** Gives code that runs outside the event loop and the applier access to one group. Thread-safe. */
 public class GroupAccess {
     private static final int PAGE_BYTES = 1 << 20;
 
@@ -89,7 +89,9 @@ public class GroupAccess {
                 .toList();
     }
 
-    /** Returns the keys of the other reachable members that keep state and have a standing, the leader first. */
+    /**
+     * Returns the node keys of the other reachable members that keep state and whose standing matches, leader first.
+     */
     public List<Long> peers(Predicate<ReplicaStanding> standing) {
         PublishedStatus seen = local.driver().snapshot();
         long leader =
@@ -101,7 +103,7 @@ public class GroupAccess {
                 .toList();
     }
 
-    /** Returns the ids of those keys that are members. */
+    /** Returns the node ids for the given node keys, omitting nodes that are not members. */
     public List<String> names(List<Long> keys) {
         Membership members = local.driver().snapshot().members();
         return keys.stream()
@@ -169,7 +171,7 @@ public class GroupAccess {
         return mark == null ? 0 : mark.last().index();
     }
 
-    /** Asks the applier for a snapshot of this replica. The future completes when that is stored or was left out. */
+    /** Asks the applier for a snapshot of this replica. The future completes when the snapshot is stored or skipped. */
     public CompletableFuture<Boolean> takeSnapshot() {
         Capture capture = new Capture();
         capture.at(Capture.CURRENT);

@@ -25,7 +25,8 @@ import java.util.function.Supplier;
  * <p>A deleted group keeps its name until too few members run it to form a quorum. Otherwise a slow majority could
  * accept writes that are meant for its successor.
  *
- * <p>The applier changes the catalog; any thread may read it. No entry is older than a {@link #version} read before it.
+ * <p>The applier changes the catalog; any thread may read it. Entries read after a call of {@link #version} are at
+ * least as new as that version.
  */
 public final class GroupCatalog implements StateMachine<GroupCatalog.Order, GroupCatalog.Answer> {
     private static final long IDS = 1L << 31;

@@ -141,7 +141,7 @@ public record GroupFactory(
                         : node.metrics().telemetry().startWrite("muster.apply", name, entry));
     }
 
-    /** Tells the handler where the stored log ends, and gives a gate to a group of the application. */
+    /** Tells the handler where the stored log ends, and gives an application group its {@code ApplyGate}. */
     private void open(String name, int id, GroupStateMachine state, EntryId stored) {
         CommandHandler handler = state.handler();
         handler.opened(stored.index(), stored.term());

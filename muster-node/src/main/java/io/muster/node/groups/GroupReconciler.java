@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts and stops the groups of this node so that they match the {@link GroupCatalog}.
  *
- * <p>It compares the two, so a change may arrive as an entry, with a snapshot, or during downtime.
+ * <p>It compares the running groups with the catalog, so it does not matter whether a change arrives as an entry, with
+ * a snapshot, or during downtime.
  *
  * <p>No group starts before a quorum has confirmed the catalog. With a stale catalog this node could vote in a group
  * that has ended.
@@ -233,7 +234,7 @@ public final class GroupReconciler {
     private static void end(CreatedGroup created, boolean ends, long now) {
         if (ends && !created.ending) {
             created.ending = true;
-            // This node may have granted a lease just before it restarted.
+            // Delay the report of the stop, because this node may have granted a lease just before it restarted.
             created.reportAt = now + TickClock.LEASE_PROMISE.toNanos();
         }
     }
@@ -253,7 +254,7 @@ public final class GroupReconciler {
             }
             try {
                 CommandHandler made = kind.get();
-                // Called here first, because a failure on the event loop would halt the node.
+                // Test digest() on this thread first, because a failure on the event loop would halt the node.
                 long unused = made.digest();
                 handlers.put(each.getKey(), made);
             } catch (Throwable e) {
@@ -333,7 +334,8 @@ public final class GroupReconciler {
         factory.loop().add(localGroup.driver());
         table.add(created.name, localGroup);
         if (factory.health().failure() != null) {
-            // A concurrent failure has closed only the groups that existed at that moment.
+            // Close the watches here, because a concurrent node failure closed only those of the groups that existed
+            // then.
             watches.close(factory.health().refusal(null));
         }
         Status status = localGroup.driver().snapshot().status();
