@@ -78,6 +78,7 @@
     <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="platform">
+    <allow pkg="io.muster.codes"/>
     <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="duty">
@@ -93,7 +94,7 @@
     <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="snapshot">
-    <allow pkg="io.muster.(platform|record|raft|log)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(codes|platform|record|raft|log)" regex="true" exact-match="true"/>
     <disallow pkg="io.muster"/>
   </subpackage>
   <subpackage name="wire">
@@ -116,7 +117,8 @@
       <allow pkg="io.muster.codec.(msgpack|type)" regex="true" exact-match="true"/>
     </subpackage>
     <subpackage name="state">
-      <allow pkg="io.muster.codec(\.(msgpack|type|shape))?" regex="true" exact-match="true"/>
+      <allow pkg="io.muster.codec" exact-match="true"/>
+      <allow pkg="io.muster.codec.(msgpack|type|shape)" regex="true" exact-match="true"/>
     </subpackage>
     <subpackage name="view">
       <allow pkg="io.muster.codec"/>
@@ -124,11 +126,13 @@
   </subpackage>
   <!-- Applying an entry is a function of the log, shared by the node and the simulator. -->
   <subpackage name="release">
-    <allow pkg="io.muster.(raft|spi|codec(\.(msgpack|type|state|view))?|config)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|codec|config)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="inspect">
-    <allow pkg="io.muster.(spi|codec(\.(msgpack|type|state|view))?)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|codec)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="bytecode">
@@ -139,7 +143,8 @@
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="apply">
-    <allow pkg="io.muster.(raft|spi|read|codec(\.(msgpack|type|state|view))?|bytecode|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(raft|spi|read|codec|bytecode|release|inspect)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster" exact-match="true"/>
   </subpackage>
   <subpackage name="tls">
@@ -292,7 +297,8 @@
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec(\.(msgpack|type|state|view))?|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.KeySizes"/>
@@ -322,7 +328,8 @@
     <allow pkg="javax.naming"/>
     <allow pkg="org.eclipse.microprofile.config"/>
     <allow pkg="io.muster" exact-match="true"/>
-    <allow pkg="io.muster.(spi|read|codec(\.(msgpack|type|state|view))?|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.(spi|read|codec|release|inspect|status)" regex="true" exact-match="true"/>
+    <allow pkg="io.muster.codec.(msgpack|type|state|view)" regex="true" exact-match="true"/>
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->

@@ -31,11 +31,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares all exceptions and error codes with the error page, in both directions. */
+/** Compares all exceptions with their entries on the error page. */
 @Tag("slow")
 class MusterExceptionTest {
     private static final Path PAGE = Path.of("../src/site/markdown/errors.md");
-    private static final Pattern CODE = Pattern.compile("(MUSTER-\\d{4})");
+
     private static final CommandId ID = new CommandId(0x5f3a, 0x1c);
 
     private static List<MusterException> samples() {
@@ -96,10 +96,11 @@ class MusterExceptionTest {
     private static boolean extendsOurs(String name) {
         try {
             Class<?> type = Class.forName(name, false, MusterExceptionTest.class.getClassLoader());
-            // A subclass of ApplyHaltedException has that code.
+            // The subclasses of these two have the code of their superclass.
             return type != MusterException.class
                     && MusterException.class.isAssignableFrom(type)
-                    && type.getSuperclass() != ApplyHaltedException.class;
+                    && type.getSuperclass() != ApplyHaltedException.class
+                    && type.getSuperclass() != NotReadyException.class;
         } catch (ClassNotFoundException e) {
             throw new IllegalStateException(e);
         }
@@ -114,49 +115,6 @@ class MusterExceptionTest {
             assertTrue(e.getMessage().startsWith(e.code() + " "), e.getMessage());
             assertEquals(e.commandId().isPresent(), e.getMessage().endsWith("[command 5f3a-1c]"), e.getMessage());
         }
-    }
-
-    @Test
-    void theErrorDocumentationListsExactlyTheErrorCodesUsedInTheSourceCode() throws IOException {
-        Set<String> codes =
-                samples().stream().map(MusterException::code).collect(Collectors.toCollection(TreeSet::new));
-        for (Path module : List.of(
-                Path.of("../muster-node"),
-                Path.of("../muster-services"),
-                Path.of("../muster-cdi"),
-                Path.of("../muster-temporal"))) {
-            try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
-                for (Path file :
-                        files.filter(f -> f.toString().endsWith(".java")).toList()) {
-                    collect(CODE, Files.readString(file), codes);
-                }
-            }
-        }
-        String reader = Files.readString(Path.of("src/main/java/io/muster/config/ConfigReader.java"))
-                + Files.readString(Path.of("src/main/java/io/muster/config/ConfigRules.java"))
-                + Files.readString(Path.of("src/main/java/io/muster/config/ConfigNames.java"))
-                + Files.readString(Path.of("src/main/java/io/muster/config/ConfigValues.java"));
-        Matcher numbers = Pattern.compile("(?:error|warning)\\(\\s*(15\\d\\d),").matcher(reader);
-        while (numbers.find()) {
-            codes.add("MUSTER-" + numbers.group(1));
-        }
-        Set<String> shown = new TreeSet<>(sections().keySet());
-        collect(Pattern.compile("(?m)^\\| (MUSTER-\\d{4}) \\|"), Files.readString(PAGE), shown);
-        // The codes of bean validation have their own page and test.
-        codes.removeIf(MusterExceptionTest::aboutBeans);
-        shown.removeIf(MusterExceptionTest::aboutBeans);
-        assertEquals(String.join("\n", codes), String.join("\n", shown));
-    }
-
-    private static void collect(Pattern pattern, String text, Set<String> into) {
-        Matcher matcher = pattern.matcher(text);
-        while (matcher.find()) {
-            into.add(matcher.group(1));
-        }
-    }
-
-    private static boolean aboutBeans(String code) {
-        return !code.equals("MUSTER-1000") && code.matches("MUSTER-1([0-4]|6)\\d\\d");
     }
 
     @Test

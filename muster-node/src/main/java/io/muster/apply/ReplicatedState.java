@@ -424,8 +424,8 @@ public final class ReplicatedState {
     }
 
     /**
-     * Returns a hash of all applied entries and their results, which is equal on all replicas at the same index. Its
-     * cost does not depend on the length of the log.
+     * Returns a hash of all applied entries, their results and the handler's state, or 0 on a standby. It is equal on
+     * all replicas at the same index. Its cost does not depend on the length of the log.
      */
     public long digest() {
         return digest(handler::digest);

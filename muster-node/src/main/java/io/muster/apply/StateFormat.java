@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  *  "release"  1  the {@link io.muster.release.ReleaseLedger}, int index of the last command; present once a
  *                switch has begun
+ *  "voids"    1  the {@link OpenVoids}; present while a decision to void a write is open
  *  "log"      1  str group, int applied index, int log time in ms, int fingerprint, int duplicates
  *  "sessions" 1  int least chosen at, int count, count times:
  *                  int id, int chosen at, int floor, int timeout in ms, int expires at, int results, each:
@@ -33,10 +34,9 @@ import org.jspecify.annotations.Nullable;
  *  answer   = int kind, int index, bin result
  * </pre>
  *
- * <p>All sections but "release" and "bulk" are required, in this order.
- * A replica rejects anything unknown, because skipping part of the state
- * would make it diverge; any change of content needs a new version. Equal states have equal bytes if the handler
- * guarantees that.
+ * <p>All sections but "release", "voids" and "bulk" are required, in this order. A replica rejects anything unknown,
+ * because skipping part of the state would make it diverge; any change of content needs a new version. Equal states
+ * have equal bytes if the handler guarantees that.
  */
 final class StateFormat {
     private static final int VERSION = 1;

@@ -24,7 +24,7 @@ final class ConfigRules {
         this.values = values;
     }
 
-    void check(MusterConfig config) {
+    private void checkSizes(MusterConfig config) {
         MusterConfig.Limits limits = config.limits();
         MusterConfig.Storage storage = config.storage();
         if (limits.frameSize() < limits.commandSize() + (64 << 10)) {
@@ -52,9 +52,12 @@ final class ConfigRules {
                     storage.segmentSize() + " bytes is too small for muster.limits.command-size of "
                             + limits.commandSize() + ": use at least four times the command size plus 4 KiB");
         }
-        checkTimeouts(config);
+    }
 
-        if (config.preset() == Preset.PRODUCTION && storage.fsync() != MusterConfig.Fsync.GROUP) {
+    void check(MusterConfig config) {
+        checkSizes(config);
+        checkTimeouts(config);
+        if (config.preset() == Preset.PRODUCTION && config.storage().fsync() != MusterConfig.Fsync.GROUP) {
             values.error(
                     ConfigCodes.NOT_FOR_PRODUCTION,
                     StorageKeys.LOG_FSYNC,

@@ -2,7 +2,7 @@ package io.muster.service;
 
 /** A service that a node can run. A node has groups and threads only for the services that it is started with. */
 public enum Service {
-    /** Maps, sets, lists, priority queues, references and counters. */
+    /** Maps, multimaps, sets, lists, queues, references, counters, ids, latches and barriers. */
     COLLECTIONS,
     /** Locks, semaphores, leader election, singletons and schedules. */
     LOCKS,

@@ -23,12 +23,14 @@ public final class MemberAccess {
 
     /** Reads one field or record component of an object. */
     public interface Getter {
+        /** Returns the value, boxed if it is primitive. */
         @Nullable
         Object get(Object target);
     }
 
     /** Reads a member of the type {@code long}, also without boxing. */
     public interface LongGetter extends Getter {
+        /** Returns the value without boxing it. */
         long unboxed(Object target);
 
         @Override
@@ -39,11 +41,13 @@ public final class MemberAccess {
 
     /** Sets one field of an object. */
     public interface Setter {
+        /** Assigns the field, even if it is final. */
         void set(Object target, @Nullable Object value);
     }
 
     /** Creates an object from constructor arguments. */
     public interface Factory {
+        /** Calls the constructor. */
         Object make(@Nullable Object... arguments);
     }
 

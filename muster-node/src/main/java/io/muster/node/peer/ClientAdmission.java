@@ -1,6 +1,7 @@
 package io.muster.node.peer;
 
 import io.muster.duty.ConfinedTo;
+import io.muster.raft.Refusal;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.PeerAddress;

@@ -200,8 +200,8 @@ public final class ApplyGate {
     }
 
     /**
-     * Marks the writes up to {@code last}, which a standby has replayed, as visible. Returns false, and changes
-     * nothing, if one of them may still be voided.
+     * Marks the writes up to {@code last}, which a standby has replayed, as visible. Returns false, and marks
+     * none, if one of them may still be voided.
      *
      * @param voided accepts the indexes that the replay has skipped, or that its snapshot covers
      */

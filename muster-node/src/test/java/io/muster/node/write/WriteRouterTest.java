@@ -240,12 +240,13 @@ class WriteRouterTest {
         CompletionException told = assertThrows(CompletionException.class, fresh.future::join);
         NotReadyException why = assertInstanceOf(NotReadyException.class, told.getCause());
         assertEquals(Outcome.DEFINITE, why.outcome());
+        assertEquals(NotReadyException.class, why.getClass());
         assertTrue(known.underway);
 
         WriteRouter elsewhere = forwarder(1);
         WriteCall sent = call(2);
         elsewhere.arrive(sent, 0);
-        elsewhere.reply(refusal(sentToken(), why), 1);
+        elsewhere.reply(refusal(sentToken(), CommandCompatibility.lacks("n3", "command 2", null)), 1);
         assertTrue(sent.settled(), "another leader has said so");
     }
 }

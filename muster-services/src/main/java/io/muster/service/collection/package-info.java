@@ -1,5 +1,5 @@
 /**
- * Maps, sets, lists, priority queues, references and counters that all nodes share.
+ * Maps, multimaps, sets, lists, queues, references, counters, ids, latches and barriers that all nodes share.
  *
  * <p>This package is public API.
  */

@@ -28,7 +28,11 @@ public interface WorkflowExecution {
     /** {@return the description} */
     WorkflowInfo describe();
 
-    /** {@return the recorded steps of the current run, by slot; empty if a full shard has dropped them} */
+    /**
+     * {@return the recorded steps of the current run, by slot}
+     *
+     * @throws io.muster.ServiceException if a full shard has evicted them
+     */
     List<HistoryEntry> history();
 
     /**

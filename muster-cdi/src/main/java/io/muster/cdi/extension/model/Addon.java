@@ -79,7 +79,7 @@ public interface Addon {
         /** Stops taking work, and waits for the running work. */
         void drain();
 
-        /** Stops the services; call it before the node is closed. */
+        /** Stops the services; call it before the node is closed. It may be called again afterwards. */
         void stop();
     }
 

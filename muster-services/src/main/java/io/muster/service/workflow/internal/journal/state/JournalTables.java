@@ -344,7 +344,7 @@ public final class JournalTables {
         return new Copy(run, journal, attached);
     }
 
-    /** Returns the first matches after a key, at most {@code max} for each state. */
+    /** Returns the first matches after a key, at most {@code max} in total. */
     List<WorkflowInfo> page(WorkflowQuery query, RunKey after, int max) {
         List<RunKey> keys = new ArrayList<>();
         for (WorkflowState state : query.state() == null ? List.of(WorkflowState.values()) : List.of(query.state())) {
