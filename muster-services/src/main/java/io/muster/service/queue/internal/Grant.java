@@ -13,7 +13,7 @@ import java.util.List;
 public record Grant(TicketId id, boolean rated) {
     /** Sends grants to the part that has the tickets. It runs in apply. */
     public interface Sender {
-        /** Sends the grants of the home shard of {@code context} to one shard. */
+        /** Sends grants to the shard that holds their tickets. {@code context} belongs to the queue's home shard. */
         void send(PartContext<?> context, ShardId target, List<Grant> grants);
     }
 }

@@ -94,7 +94,7 @@ public final class WorkflowClient implements Workflows {
         return new Handle<>(this, type, key, null);
     }
 
-    /** Returns the helper for stored and bulk starts, which return no handle. */
+    /** Returns the object that starts executions in bulk, or encodes a start for a schedule or the outbox. */
     public Starts starts() {
         return starts;
     }

@@ -141,7 +141,10 @@ public interface WorkflowEngine {
     /** Returns an execution, as of a moment after the call. */
     Optional<Snapshot> find(String type, String key);
 
-    /** Returns the calls on an execution. Use the result at once: a later execution may be in another engine. */
+    /**
+     * Returns an object for operating on an execution, which need not exist. Do not keep the object: another engine may
+     * store a later execution with the same type and key.
+     */
     StoredExecution execution(String type, String key);
 
     /** Like {@link StoredExecution#await}, for an execution that the current application call has just created. */

@@ -46,7 +46,7 @@ public abstract class ReplaySteps implements Steps {
     private final Observations observations = new Observations();
     private final UndoneSteps undone = new UndoneSteps();
     private final LongPredicate precedesLevel4;
-    /** The step whose outcome no earlier replay has acted on. */
+    /** The step at which the previous run of the code stopped, or -1. The replay ends when the code waits for it. */
     private final int resumesAt;
 
     private boolean replaying;

@@ -66,7 +66,10 @@ final class ActivityRun {
     private volatile boolean finished;
     private volatile @Nullable Slot held;
     private volatile @Nullable String refusal;
-    /** The thread while it is in the application's code. It must not be interrupted while it writes an entry. */
+    /**
+     * The attempt's thread while it runs the activity's code, and otherwise null. A timeout or an abort interrupts the
+     * thread only through this field, so neither can interrupt it while it records the outcome.
+     */
     private @Nullable Thread inCode;
 
     private int poolTimeouts;
