@@ -38,10 +38,10 @@ public final class BackupDownload extends OutputStream {
 
     private final Host host;
 
-    // Only the thread of the backup uses this field.
+    // Completed with the next chunk that the backup writes. Only the backup's thread uses this field.
     private CompletableFuture<Chunk> produced = new CompletableFuture<>();
 
-    // Only the threads of the request and then of the response use this field.
+    // The next chunk to send. Used only by the thread that starts the download, and then by the one that sends it.
     private CompletableFuture<Chunk> consumed = produced;
 
     private BackupDownload(Host host) {

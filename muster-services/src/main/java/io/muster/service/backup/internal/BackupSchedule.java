@@ -25,12 +25,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The schedule that the keys {@code muster.backup.*} describe. */
+/** The schedule of automatic backups, as configured by the properties {@code muster.backup.*}. */
 public record BackupSchedule(Schedule times, Path directory, int keep, BackupTargets targets) {
     private static final String NAME = "muster-backup";
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** Returns empty unless {@code muster.backup.cron} is set. */
+    /** Returns the configured schedule, or empty if {@code muster.backup.cron} is not set. */
     public static Optional<BackupSchedule> of(MusterConfig config) {
         return config.get(ServiceKeys.BACKUP_CRON)
                 .map(cron -> new BackupSchedule(

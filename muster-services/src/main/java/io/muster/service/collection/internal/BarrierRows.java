@@ -10,8 +10,9 @@ import java.util.NavigableMap;
 import java.util.Set;
 
 /**
- * Stores a barrier as one entry for each call, whose value is its party. The priority is the negated number of parties
- * while the call waits, and afterwards the token of its round. The caller removes its entry.
+ * Stores a barrier as one entry for each {@code await} call, with the name of its party as the value. While the call
+ * waits, the entry's priority is the negated number of required parties. Once the barrier has opened, the priority is
+ * the token that identifies that opening, the barrier's round. Each caller removes its own entry.
  */
 final class BarrierRows {
     /** How long a waiting call counts as present after its last {@code Arrive} command. */
@@ -44,7 +45,7 @@ final class BarrierRows {
                 .count();
     }
 
-    /** Returns the token of the round that a call has passed, or 0. */
+    /** Returns the token of the round in which a call has passed the barrier, or 0 if it has not passed. */
     static long round(DataTable table, String name, Bytes call) {
         DataTable.Row row = table.find(name, call);
         return row == null ? 0 : Math.max(0, row.priority());

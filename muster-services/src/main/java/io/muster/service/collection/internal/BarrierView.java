@@ -47,7 +47,8 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
         } catch (MusterException e) {
             return call.withdraw().orElseThrow(() -> e);
         }
-        // Keeps the entry while an Arrive command may be in flight, which would otherwise count in the next round.
+        // Keeps the entry while an Arrive command may be in flight. Without the entry, that command would count as an
+        // arrival in the next round.
         if (round.isPresent() && !call.inFlight) {
             call.tryLeave();
         }
@@ -118,7 +119,7 @@ record BarrierView(DataAccess access) implements ClusterBarrier, View<ClusterBar
             return new DataQuery.Round(arrive.call());
         }
 
-        /** Removes the entry, and returns its round if it has passed. */
+        /** Removes this call's entry, and returns the token of its round if the call has passed the barrier. */
         private Optional<Long> leave() {
             if (!arrived && !inFlight) {
                 return Optional.empty();

@@ -33,10 +33,10 @@ final class ChangeFeed {
     private final ServiceQuery<Poll, Batch> polls;
     private final Driver cleaner;
 
-    // Guarded by this object.
+    // The recent changes by their position number. Guarded by this object.
     private final TreeMap<Long, DataTable.Changed> changes = new TreeMap<>();
 
-    /** The watched names, of which the first has gone without a poll for longest. */
+    /** The collections that clients watch, by name, the least recently polled first. */
     private final LinkedHashMap<String, Watched> names = new LinkedHashMap<>();
 
     private long last;
@@ -98,7 +98,7 @@ final class ChangeFeed {
         return new Batch(false, found, new Position(id, last), claims);
     }
 
-    /** Notes a poll, and returns the position from which the feed has the changes of its collection. */
+    /** Records that a collection was polled, and returns the position since which its changes are collected. */
     private long renew(String name) {
         Watched known = names.remove(name);
         if (known == null) {
@@ -144,7 +144,7 @@ final class ChangeFeed {
         return (long) change.key().size() + change.value().size();
     }
 
-    /** Makes all known positions invalid, as after a gap in this node's notices. */
+    /** Discards the changes and invalidates all positions, so that every client reads the whole content again. */
     synchronized void reset() {
         changes.clear();
         bytes = 0;

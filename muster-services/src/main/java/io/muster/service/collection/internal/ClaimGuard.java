@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Compares this node's claims with the restrictions of collections. Replicas may disagree about a ticket, so apply
- * checks only the claims that this class adds to a command.
+ * Checks that this node's ticket has the claims that a restricted collection requires. Replicas may disagree about a
+ * ticket, so the state machine checks only the claims that this class adds to a command.
  */
 record ClaimGuard(
         ServiceGroup<DataCommand, DataReply> group,
@@ -39,12 +39,15 @@ record ClaimGuard(
                         name -> new Restrictions.Rule(restrictions.of(name))));
     }
 
-    /** Lets a client learn the claims of a name, if the leader answers. */
+    /** Updates a client's list of the claims that a collection requires, if the leader answers. */
     void refresh(String name) {
         rules.peek(name).ifPresent(rule -> restrictions.remember(name, rule.claims()));
     }
 
-    /** Throws if this replica requires a claim that this node lacks. A client uses those that it learnt last. */
+    /**
+     * Throws if this node lacks a claim that the collection requires according to the local replica. A client checks
+     * against the claims that the leader last reported.
+     */
     void check(String name) {
         require(name, restrictions.of(name));
     }

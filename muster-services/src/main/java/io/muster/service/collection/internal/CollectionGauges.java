@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** Adds the gauges of single collections as this node obtains them. This class is thread-safe. */
+/** Registers the gauges of each collection when this node first creates a view of it. This class is thread-safe. */
 final class CollectionGauges {
     private static final int NAMES_MAX = 100;
 

@@ -62,7 +62,10 @@ public final class CollectionTypes {
         return KINDS.containsKey(type);
     }
 
-    /** Returns the stored form of a collection's generic type, or throws {@link IllegalArgumentException}. */
+    /**
+     * Returns the stored name of a collection's generic type, or throws {@link IllegalArgumentException} if it is
+     * invalid.
+     */
     public String describe(Type type) {
         return shape(type).type();
     }

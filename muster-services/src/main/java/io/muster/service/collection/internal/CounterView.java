@@ -37,7 +37,7 @@ record CounterView(RefView<Long> ref) implements ReplicatedCounter, View<Replica
     }
 
     private long add(long delta, WriteOptions options) {
-        // Checks only for room for a new entry, because an existing counter may always change.
+        // Requires room only if the counter has no entry yet, because an existing counter may always change.
         access().admit(Bytes.EMPTY, Bytes.EMPTY);
         if (access().write(new DataCommand.Add(name(), access().type(), delta), options)
                 instanceof DataReply.Count sum) {

@@ -104,7 +104,7 @@ record DataAccess(
         return answer.found();
     }
 
-    /** Runs a query that counts. */
+    /** Runs a query whose result is a count, and returns that count. */
     int count(DataQuery query) {
         return Math.toIntExact(read(query).number());
     }
@@ -129,8 +129,9 @@ record DataAccess(
     }
 
     /**
-     * Completes {@code reached} when this replica has reached a version. It checks after each applied index, because a
-     * recovery changes the mapping from versions to indexes, which a replica knows only once it has applied it.
+     * Completes {@code reached} when this replica has reached {@code version}. It checks again after each applied index
+     * instead of computing the index to wait for. A recovery changes the mapping from versions to indexes, and a
+     * replica knows the new mapping only once it has applied the recovery.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback completes the result
     private void awaitVersion(long version, long index, long deadline, CompletableFuture<Long> reached) {
@@ -254,7 +255,9 @@ record DataAccess(
         return time.toMillis();
     }
 
-    /** Returns a check that ends an optimistic loop after {@code muster.write.timeout}. */
+    /**
+     * Returns a check for a loop of compare-and-set attempts. It throws once {@code muster.write.timeout} has passed.
+     */
     Runnable contentionLimit() {
         long deadline = Waits.deadline(group.host(), group.options().timeout());
         return () -> {

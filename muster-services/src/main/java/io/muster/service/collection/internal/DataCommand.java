@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of the group {@code muster-data}. */
 sealed interface DataCommand {
-    /** The time to live that leaves an entry's timer as it is; 0 removes the timer. */
+    /** As a time to live, keeps the entry's present deadline. A time to live of 0 removes the deadline. */
     long KEEP_TTL = -1;
 
     /** Removes the entries whose time to live has passed. */
     record Tick() implements DataCommand {}
 
-    /** Raises the group to level 2. */
+    /** Raises the group's command level to 2. */
     @Added(level = Levels.EXPIRY_BY_LOG)
     record Upgrade() implements DataCommand {}
 
@@ -61,7 +61,7 @@ sealed interface DataCommand {
         ABSENT,
         PRESENT,
         EQUAL,
-        /** The expected bytes are the SHA-256 hash of the value. Level 2. */
+        /** The value's SHA-256 hash must equal the expected bytes. Requires command level 2. */
         SAME_HASH
     }
 
@@ -72,8 +72,9 @@ sealed interface DataCommand {
     record Add(String name, String type, long delta) implements Typed {}
 
     /**
-     * Removes at most one element of a list and inserts others in its place. With {@code fromEnd} the index counts the
-     * elements behind that place. If {@code expected} is not null, the removed element must equal it.
+     * Removes at most one element of a list and inserts {@code values} in its place. If {@code fromEnd} is true, {@code
+     * index} is the number of elements after that place. If {@code expected} is not null, the removed element must
+     * equal it.
      */
     record Splice(
             String name,
@@ -89,7 +90,9 @@ sealed interface DataCommand {
 
     record Truncate(String name, String type, int size) implements Typed {}
 
-    /** Puts an item of a queue. Without a value it only changes the priority of a present item. */
+    /**
+     * Puts an item into a priority queue. If {@code value} is null, it only changes the priority of an existing item.
+     */
     record Offer(
             String name, String type, Bytes key, @Nullable Bytes value, long priority, int capacity) implements Typed {}
 
@@ -97,7 +100,7 @@ sealed interface DataCommand {
 
     record RemoveRange(String name, String type, long lowest, long highest) implements Typed {}
 
-    /** Applies a write, and then evicts the least recently written entries beyond a size. */
+    /** Applies a write, and then evicts the least recently written entries until at most {@code maxSize} remain. */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record Bounded(MapWrite write, int maxSize) implements Typed {
         @Override
@@ -128,11 +131,11 @@ sealed interface DataCommand {
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record Enqueue(String name, String type, List<Bytes> values) implements Typed {}
 
-    /** Delivers the oldest available element for a time. */
+    /** Takes the oldest available element of a queue, which becomes available again after {@code millis}. */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record Take(String name, String type, long millis) implements Typed {}
 
-    /** Ends or extends the delivery with this token. */
+    /** Acknowledges, releases or extends the delivery of a queue element that {@code token} identifies. */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record Settle(String name, String type, Bytes key, long token, Settlement how, long millis) implements Typed {}
 
@@ -150,11 +153,13 @@ sealed interface DataCommand {
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record CountDown(String name, String type, Bytes party) implements Typed {}
 
-    /** Adds a call to a barrier or keeps it there. The reply is the token of its round, or 0 while it waits. */
+    /**
+     * Adds a call to a barrier, or renews its entry. The reply is the token of the call's round, or 0 while it waits.
+     */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record Arrive(String name, String type, Bytes call, Bytes party, int parties) implements Typed {}
 
-    /** Draws a block of ids; the reply is the first. */
+    /** Reserves a block of {@code count} ids. The reply is the first id of the block. */
     @Added(level = Levels.QUEUES_AND_LATCHES)
     record DrawIds(String name, String type, int count) implements Typed {}
 }

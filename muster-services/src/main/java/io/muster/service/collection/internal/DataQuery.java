@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 sealed interface DataQuery {
 
-    /** Runs the query, which treats the expired keys as absent if its collection can have any. */
+    /** Runs the query. Queries of collections whose entries can expire treat the keys in {@code expired} as absent. */
     Found run(DataTable table, String name, Set<Bytes> expired);
 
     /** Returns the only key that the query looks at, or null. */
@@ -121,7 +121,10 @@ sealed interface DataQuery {
         }
     }
 
-    /** Selects the first and the last entry, with or without their values, unless all have expired. */
+    /**
+     * Selects the first and the last entry, or nothing if all have expired. Values are included if {@code values} is
+     * true.
+     */
     record Ends(boolean values) implements DataQuery {
         @Override
         public Found run(DataTable table, String name, Set<Bytes> expired) {
@@ -206,7 +209,8 @@ sealed interface DataQuery {
     }
 
     /**
-     * Selects the count of a latch, and gives its version. The count is 0 if the latch has opened after {@code since}.
+     * Selects the count of a latch, and gives its version. The count is 0 if the latch has opened after the version
+     * {@code since}.
      */
     record Latch(long since) implements DataQuery {
         @Override

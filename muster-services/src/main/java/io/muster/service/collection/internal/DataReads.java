@@ -106,7 +106,7 @@ final class DataReads {
                 : new Answer(read.query().run(table, name, expired), null, restrictions.of(name));
     }
 
-    /** Waits on the leader, and returns the version at which the condition was met, or empty at the limit. */
+    /** Waits on the leader, and returns the version at which the condition was met, or empty after {@code limit}. */
     Optional<Long> await(Await await, Duration limit) throws InterruptedException {
         return waits.await(await, limit);
     }

@@ -18,7 +18,7 @@ final class DataSpace {
     private final long maxBytes;
     private final ServiceQuery<Boolean, Usage> usage;
 
-    /** On a client: the last size that the leader has reported, and what this client has admitted since. */
+    /** On a client, the size of all collections that the leader last reported, plus the growth admitted since. */
     private final AtomicLong estimate = new AtomicLong();
 
     private volatile long estimateUntil;

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of all collections, with what is derived from them. An empty collection leaves nothing behind. */
+/** The entries of all collections, and the indexes and totals derived from them. An empty collection has no rows. */
 final class DataTable {
     /** An estimate of the heap that an entry needs beside its key and value. */
     static final int ENTRY_OVERHEAD = 256;
@@ -48,7 +48,7 @@ final class DataTable {
      */
     private final Map<String, Integer> watched = new ConcurrentHashMap<>();
 
-    /** Local to this replica: the latches that have opened last, with the version of that change. */
+    /** The latches that opened most recently, each with the version at which it opened. Local to this replica. */
     private final LinkedHashMap<String, Long> openings = new LinkedHashMap<>();
 
     private final AtomicLong bytes = new AtomicLong();
@@ -62,8 +62,8 @@ final class DataTable {
     record EntryId(String name, Bytes key) {}
 
     /**
-     * A stored entry. {@code arrival} is its sequence number in a queue or barrier, and otherwise 0. Only {@link
-     * QueueRows} counts deliveries.
+     * A stored entry. {@code arrival} is its sequence number in a queue or barrier, and otherwise 0. {@code deliveries}
+     * is how often it was taken from a queue of {@link QueueRows}, and otherwise 0.
      */
     record Row(
             Bytes value,
@@ -97,7 +97,7 @@ final class DataTable {
                 Comparator.comparingLong(Age::version).thenComparing(Age::key);
     }
 
-    /** The notice of a change. */
+    /** The notice that an entry was put or removed. For a removal, {@code value} is the old value. */
     record Changed(String name, Bytes key, Bytes value, boolean removed, boolean expired, long version) {}
 
     /** A position in a queue. */
@@ -186,7 +186,9 @@ final class DataTable {
         watched.merge(name, change, (count, more) -> count + more == 0 ? null : count + more);
     }
 
-    /** Notes that a latch has opened, for a client that reads it only after another waiter has deleted it. */
+    /**
+     * Records that a latch has opened, so that a waiting client learns this even if another waiter deletes the latch.
+     */
     void noteOpening(String name, ApplyContext context) {
         openings.putLast(name, versionOf(context.index()));
         if (openings.size() > OPENINGS_MAX) {
@@ -206,7 +208,7 @@ final class DataTable {
         return header == null || header.type().equals(type) ? null : header.type();
     }
 
-    /** Returns the version of the changes at a log index. A recovered group uses indexes again, but not versions. */
+    /** Returns the version of the changes at a log index. After a recovery, indexes may repeat, but versions do not. */
     long versionOf(long index) {
         return recoveries.floor() + index;
     }
@@ -273,7 +275,7 @@ final class DataTable {
         expiry.set(id, context.time().plus(ttl));
     }
 
-    /** Removes the least recently written entries beyond a size. */
+    /** Removes the least recently written entries of a collection until at most {@code maxSize} remain. */
     void evict(String name, int maxSize, ApplyContext context) {
         Content content = contents.get(name);
         if (content == null || content.keys.size() <= maxSize) {

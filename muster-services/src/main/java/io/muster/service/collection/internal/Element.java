@@ -91,7 +91,7 @@ final class Element<T> {
         return name;
     }
 
-    /** Returns the check of the collections that have these keys and values. */
+    /** Returns the type check for collections that have this element as key and {@code values} as value. */
     TypeCheck checkWith(Element<?> values) {
         return new TypeCheck(
                 builds,
@@ -124,12 +124,15 @@ final class Element<T> {
             try {
                 var unused = builds.<@Nullable T>read(() -> codec.decode(bytes.array()));
             } catch (MalformedValueException notNewer) {
-                // The caller reports this if it decodes the value.
+                // Ignored: the caller gets this failure if it decodes the value.
             }
         }
     }
 
-    /** Returns whether only a newer build can read a value whole, and then reports it as waiting work. */
+    /**
+     * Returns whether only a newer build can read all of a value. If so, reports {@code what} as waiting for that
+     * build.
+     */
     boolean awaitsNewerBuild(String what, Bytes bytes) {
         try {
             requireWhole(bytes);
@@ -177,8 +180,8 @@ final class Element<T> {
     }
 
     /**
-     * Returns the test whether stored bytes hold a value. A caller gets copies, so a copy counts as equal even if its
-     * class has no {@code equals}, and even if the class has changed since the bytes were written.
+     * Returns a predicate that tests whether stored bytes represent {@code value}. Callers only get copies of stored
+     * values, so a copy matches even if its class has no {@code equals}, or has changed since the bytes were written.
      */
     Predicate<Bytes> matcher(Object value) {
         Bytes encoded = encodeQuery(value);
@@ -196,7 +199,7 @@ final class Element<T> {
         return raw.isRecord();
     }
 
-    /** Returns whether this type encodes the stored value to the same bytes. */
+    /** Returns whether decoding {@code stored} as this type and encoding it again gives the same bytes. */
     boolean reproduces(Bytes stored) {
         try {
             return Arrays.equals(codec.encode(codec.decode(stored.array())), stored.array());

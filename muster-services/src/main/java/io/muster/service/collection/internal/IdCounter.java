@@ -14,8 +14,8 @@ final class IdCounter {
     private static final int BITS_PER_MILLISECOND = 22;
 
     /**
-     * The limit of the time part of an id, reached in 2092. Ids then only count up, with 2<sup>58</sup> left, so a
-     * wrong clock cannot cause an overflow.
+     * The maximum of the time part of an id, reached in 2092. From then on, ids are only incremented, and
+     * 2<sup>58</sup> of them remain. A wrong clock therefore cannot cause an overflow.
      */
     private static final long MILLIS_MAX = (1L << 41) - (1L << 36);
 

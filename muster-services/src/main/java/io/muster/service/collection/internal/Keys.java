@@ -13,14 +13,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes the keys of one collection. Keys are compared by their bytes, so a record whose components have changed
- * would not find the stored keys. This class refuses such a record.
+ * Encodes the keys of one collection. Keys are compared by their bytes, so a record whose components have changed would
+ * not find the stored keys. This class refuses such a record.
  *
  * @param <K> the key type
  * @param access the collection
  * @param element the codec of its keys
- * @param part extracts such a key from an entry; null if it is the key of the entry
- * @param trustedUntil on a client, the monotonic time until which the last check holds
+ * @param part extracts the encoded key from an entry; null if the entry's whole key is the encoded key
+ * @param trustedUntil on a client, the monotonic time until which the key class need not be checked again
  */
 record Keys<K>(
         DataAccess access,

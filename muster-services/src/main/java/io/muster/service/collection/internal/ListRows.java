@@ -61,7 +61,10 @@ final class ListRows {
         return DataState.displaced(Bytes.EMPTY, old);
     }
 
-    /** Copies elements by a distance, in the order that overwrites none before it is copied. */
+    /**
+     * Copies {@code count} elements by {@code distance} positions, in an order that overwrites none before it is
+     * copied.
+     */
     private void move(DataCommand.Splice splice, long from, int count, int distance, ApplyContext context) {
         for (int i = 0; i < count && distance != 0; i++) {
             long position = distance < 0 ? from + i : from + count - 1 - i;

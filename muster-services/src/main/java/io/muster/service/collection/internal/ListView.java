@@ -131,7 +131,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
                 .orElseThrow();
     }
 
-    /** Replaces an element. Only its growth counts against the bound of all collections. */
+    /** Replaces an element. Only the growth in size counts against {@code muster.collections.max-bytes}. */
     private DataReply replace(int index, @Nullable Bytes expected, Bytes value) {
         access.stored().beforeWrite();
         if (!access.space().fits(value.size())) {
@@ -159,7 +159,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
         }
     }
 
-    /** Sorts by exchanges, so that neither a failure nor another writer can make it lose or double an element. */
+    /** Sorts by swapping elements, so that neither a failure nor another writer can make it lose or duplicate one. */
     @Override
     public void sort(@Nullable Comparator<? super E> order) {
         List<E> content = new ArrayList<>();
@@ -170,7 +170,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
                 new ArrayList<>(IntStream.range(0, content.size()).boxed().toList());
         sources.sort(Comparator.comparing(content::get, effective));
         for (int start = 0; start < sources.size(); start++) {
-            // Each exchange settles one place of a cycle of the permutation.
+            // Follows one cycle of the permutation. Each swap puts one element in its final place.
             int place = start;
             for (int source = sources.set(place, place); source != start; source = sources.set(place, place)) {
                 if (access.write(new DataCommand.Swap(name(), access.type(), place, source))

@@ -43,7 +43,10 @@ final class PageIterator<T> implements Iterator<T> {
         return taken;
     }
 
-    /** Returns a stream that does not ask a tail view for its size, which would count all its elements. */
+    /**
+     * Returns a stream of the elements without asking for their number, which a sorted set's tail view would have to
+     * count.
+     */
     static <T> Stream<T> lazily(Iterable<T> elements) {
         return StreamSupport.stream(unsized(elements.iterator(), 0), false);
     }
@@ -53,7 +56,7 @@ final class PageIterator<T> implements Iterator<T> {
         return Spliterators.spliteratorUnknownSize(elements, traits | Spliterator.NONNULL | Spliterator.CONCURRENT);
     }
 
-    /** Returns an iterator that decodes each element and can remove the last one. */
+    /** Returns an iterator that decodes each element, and removes the last returned element through {@code remove}. */
     <E> Iterator<E> decoded(Function<T, E> decode, Consumer<T> remove) {
         return new Iterator<>() {
             private @Nullable T removable;

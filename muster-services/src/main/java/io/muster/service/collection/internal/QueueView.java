@@ -150,8 +150,8 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
             try {
                 values.requireWhole(taken.value());
             } catch (Unreadable newer) {
-                // Only this item has revealed that a newer build exists. Put it back, unless a later put has replaced
-                // it.
+                // This node did not know of the newer build before it took the item. Put the item back, unless a later
+                // put has stored its key again.
                 if (access.at(Consistency.LINEARIZABLE).find(taken.key()) == null) {
                     access.write(new DataCommand.Offer(
                             name(), access.type(), taken.key(), taken.value(), taken.priority(), Integer.MAX_VALUE));

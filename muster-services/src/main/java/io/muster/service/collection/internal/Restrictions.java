@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The claims that the names of collections require. */
+/** Stores, for each restricted collection name, the claims that a node's ticket must have to use it. */
 final class Restrictions {
     static final int NAMES_MAX = 10_000;
     static final int CLAIMS_MAX = 16;
@@ -30,7 +30,7 @@ final class Restrictions {
         return published.getOrDefault(name, List.of());
     }
 
-    /** Notes on a client, which has no rules of its own, the claims that the leader has reported for a name. */
+    /** Caches the claims that the leader has reported for a collection. For clients, which have no replica. */
     void remember(String name, List<Claim> claims) {
         if (published.size() > NAMES_MAX) {
             published.clear();

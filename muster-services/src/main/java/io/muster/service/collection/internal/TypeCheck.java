@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     comparing the stored type names suffices
  */
 record TypeCheck(Builds builds, @Nullable StoredPlace place) {
-    /** Returns the check of the collection with a name and these types. */
+    /** Returns this check for the collection {@code name}, whose stored type name is {@code type}. */
     TypeCheck of(String name, String type) {
         return place == null ? this : new TypeCheck(builds, place.named(type + " '" + name + "'"));
     }

@@ -54,8 +54,8 @@ final class Waiters {
         DataQuery condition();
 
         /**
-         * Returns whether the waiting calls compete. If so, a change wakes only the oldest, which wakes the next when
-         * it ends.
+         * Returns whether the waiting calls compete for one result. If so, a change wakes only the oldest call, which
+         * wakes the next when it ends.
          */
         default boolean competes() {
             return false;
@@ -77,7 +77,10 @@ final class Waiters {
         return Bytes.of((incarnation + calls.incrementAndGet()).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the result, or empty after the wait. A failure that can be retried is thrown only at the end. */
+    /**
+     * Waits for a goal, and returns its result, or empty after {@code wait}. A retryable failure is thrown only once
+     * that time has passed.
+     */
     <T> Optional<T> await(String name, Duration wait, Goal<T> goal) throws InterruptedException {
         WorkflowThread.forbid("a service");
         long deadline = Waits.deadline(host, wait);

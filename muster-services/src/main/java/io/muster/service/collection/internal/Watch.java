@@ -47,7 +47,10 @@ final class Watch<K, V> implements Subscriber {
     /** The version of the last reported {@code Change.Reset}. Changes up to this version are not reported again. */
     private long covered;
 
-    /** Set once this node has lacked a required claim. The watch then stays silent, because it has missed changes. */
+    /**
+     * Set once this node has lacked a required claim. The watch then reports nothing more, because it has missed
+     * changes.
+     */
     private boolean refused;
 
     private Watch(Slots<V> slots, @Nullable Bytes only, Function<Bytes, K> keys, Consumer<Change<K, V>> watcher) {
@@ -87,7 +90,7 @@ final class Watch<K, V> implements Subscriber {
         };
     }
 
-    /** Takes the notices from the leader's {@link ChangeFeed}, until the watch or this client ends. */
+    /** Runs a client's watch: polls the leader's {@link ChangeFeed} until the watch is closed or the client stops. */
     private void follow() {
         ChangeFeed.Position position = ChangeFeed.Position.NONE;
         try {

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class Activation {
     final ArrayDeque<Job> mailbox = new ArrayDeque<>();
     final Set<String> delivering = new HashSet<>();
-    /** The best-effort calls of other entities that wait or run here, by their ids. */
+    /** The best-effort calls from other entities that are queued or running in this entity, by call id. */
     final Map<String, Job> nested = new HashMap<>();
 
     final Set<Waiting> waits = new LinkedHashSet<>();
     /**
-     * The wait for another entity that timed out in the last failed delivery. The next delivery resumes that wait, so
-     * the search for cycles counts it during the back-off too.
+     * This entity's wait for another entity, if that wait timed out in the last failed delivery. The next delivery
+     * resumes the wait, so the deadlock search counts it during the back-off too.
      */
     @Nullable
     Waiting resumedWait;
@@ -61,7 +61,7 @@ final class Activation {
     private final EntityModel model;
     private final AtomicReferenceArray<@Nullable Object> objects;
 
-    /** Something to do in the entity's turn. */
+    /** A call that waits in the mailbox or runs on one of the entity's threads. */
     interface Job {
         void run() throws InterruptedException;
 
@@ -72,7 +72,10 @@ final class Activation {
         default void withdraw() {}
     }
 
-    /** A wait of this entity for a call to another. {@code serving} is the id of the waiting call, and may be empty. */
+    /**
+     * A wait of this entity for another entity. {@code serving} is the id of the call that this entity is running
+     * meanwhile, and may be empty.
+     */
     record Waiting(String serving, NestedRequest.Wait on) {}
 
     Activation(Address address, EntityModel model) {

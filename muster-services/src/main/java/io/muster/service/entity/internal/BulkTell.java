@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the tells of one {@code tellAll} call, on one thread. It submits a batch of them, the window, and awaits it
- * before the next. Each tell has its own log entry and idempotency key, so a repeated call may name more or fewer
- * entities.
+ * Stores the tells of one {@code tellAll} call, on one thread. It submits them in batches, called windows, and awaits
+ * each window before it submits the next. Each tell has its own log entry and idempotency key, so a repeated call may
+ * name more or fewer entities.
  */
 final class BulkTell {
     /**

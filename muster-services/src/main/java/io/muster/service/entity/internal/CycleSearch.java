@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Decides whether one wait must fail to end a deadlock. Every wait searches for itself, and all rank the waits of a
- * deadlock in the same way, so only one of them fails.
+ * Decides whether an entity's wait for another entity must fail to end a deadlock. Each wait runs its own search. All
+ * searches rank the waits of a deadlock in the same way, so only one wait fails.
  */
 final class CycleSearch {
     private static final int WAITS_MAX = 10_000;
@@ -28,7 +28,7 @@ final class CycleSearch {
     private final Function<NestedRequest.Call, Standing> probe;
     private final Map<Wait, Standing> seen = new LinkedHashMap<>();
 
-    /** A cycle, from the entity that must give up back to that entity. */
+    /** A deadlock. {@code path} leads from the entity whose wait must fail back to that entity. */
     record Cycle(List<Address> path, boolean withdrawable) {}
 
     private CycleSearch(Wait own, Function<NestedRequest.Call, Standing> probe) {
@@ -36,7 +36,9 @@ final class CycleSearch {
         this.probe = probe;
     }
 
-    /** Returns the cycle that a wait must end, or empty if there is none or another wait must end it. */
+    /**
+     * Returns the deadlock that {@code own} must end by failing, or empty if there is none or another wait must fail.
+     */
     static Optional<Cycle> find(Wait own, Function<NestedRequest.Call, Standing> probe) {
         CycleSearch search = new CycleSearch(own, probe);
         return search.explore() ? search.cycle().filter(cycle -> search.unchanged()) : Optional.empty();

@@ -34,11 +34,12 @@ import org.jspecify.annotations.Nullable;
 /** One delivery of a persisted call, up to the entry that records its outcome. */
 final class Delivery implements Activation.Job {
     /**
-     * How long an unreadable state is not read again. It is retried afterwards, because an operator may have reset it.
+     * How long calls are held after the entity's state was unreadable. Then a call tries again, because an operator may
+     * have reset the state.
      */
     private static final Duration STATE_RECHECK = Duration.ofMinutes(10);
 
-    /** The start of the keys of entities in {@code muster_effect}. */
+    /** The prefix of the keys of entity calls in the SQL table {@code muster_effect}. The message id follows it. */
     static final String SQL_PREFIX = "e/";
 
     private static final ExponentialBackoff BACKOFF =
@@ -80,7 +81,7 @@ final class Delivery implements Activation.Job {
                 && (known.reason().isRetyped()
                         || worker.registry().waiting().builds().outdated())
                 && Waits.left(worker.host(), known.recheckAt()).isPositive()) {
-            // Running the call again would only repeat what it does before it reads the state.
+            // Holds the call, because it would only repeat its work up to the point where it fails to read the state.
             worker.hold(entity, known.reason());
             return;
         }
@@ -259,7 +260,7 @@ final class Delivery implements Activation.Job {
             Driver.LOG.log(level, line + ": " + MessageSecrets.stackTrace(thrown, secrets));
         }
         if (entity.type().concurrency() == 1) {
-            // The failure may have left the fields half changed.
+            // Discards the entity's objects, because the failure may have left their fields half changed.
             entity.reset();
         }
         long backoff = BACKOFF.after(message.failures() + 1).toMillis();

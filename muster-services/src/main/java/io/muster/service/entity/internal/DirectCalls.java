@@ -34,7 +34,7 @@ final class DirectCalls {
     private static final Duration STREAM_IDLE = Duration.ofSeconds(30);
 
     private final EntityWorker worker;
-    /** Guarded by the worker's lock. A stream is absent while a page of it is produced. */
+    /** The open streams by number, except those that are producing a page. Guarded by the worker's lock. */
     private final Map<Long, OpenStream> streams = new LinkedHashMap<>();
 
     private final AtomicLong lastStream = new AtomicLong();

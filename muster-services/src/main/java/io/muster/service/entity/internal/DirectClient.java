@@ -189,7 +189,8 @@ final class DirectClient {
         public boolean hasNext() {
             while (next == page.elements().size() && page.stream() != 0) {
                 DirectRequest request = pull(false);
-                // Invalidates the token first, so that the stream fails after a lost page instead of skipping it.
+                // Clears the page's token before the request, so that if the response is lost, the stream fails instead
+                // of skipping a page.
                 page = new DirectResponse.Page(0, page.stream(), List.of());
                 next = 0;
                 DirectResponse response = send(target.node(), target.address(), request, target.timeout());

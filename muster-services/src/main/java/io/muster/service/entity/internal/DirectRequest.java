@@ -21,7 +21,8 @@ sealed interface DirectRequest {
     record Invoke(ShardId shard, InboxCommand.Call call, boolean tell, long millis) implements DirectRequest {}
 
     /**
-     * Asks for the next page of a stream, or closes it. {@code token} is that of the leader which opened the stream.
+     * Asks for the next page of a stream, or closes it. {@code token} is the fencing token of the leader that opened
+     * it.
      */
     record Pull(ShardId shard, long token, long stream, boolean close) implements DirectRequest {}
 }

@@ -35,7 +35,7 @@ public final class EntityInspection {
         this.registry = ((EntityService) entities).registry();
     }
 
-    /** Returns up to {@code limit} saved states of a type whose entity ids sort after {@code after}. */
+    /** Returns up to {@code limit} saved states of an entity type, starting after the entity id {@code after}. */
     public List<SavedState> list(String type, String after, int limit) {
         if (limit < 1 || limit > PAGE_MAX) {
             throw new IllegalArgumentException("a page of " + limit + " entities: use 1 to " + PAGE_MAX);

@@ -40,7 +40,7 @@ public final class EntityModel {
 
     private final Map<String, LongAdder> calls = new ConcurrentHashMap<>();
 
-    /** Receives the mistakes in a type. */
+    /** Receives the errors found in the declaration of an entity type. */
     public interface Problems {
         /** Reports a mistake with its problem code, its place and its remedy. */
         void error(String code, String where, String what);
@@ -226,7 +226,7 @@ public final class EntityModel {
                 .toList();
     }
 
-    /** Tells the other builds which methods and classes this one has. */
+    /** Registers this entity type's methods and argument classes, so that nodes with other builds learn of them. */
     void define(Builds builds) {
         builds.define(
                 type.classes().isEmpty() ? type.api() : type.classes().getFirst(),

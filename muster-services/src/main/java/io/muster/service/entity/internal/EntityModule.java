@@ -153,7 +153,8 @@ public final class EntityModule implements ServiceModule, ProblemSource {
                                 .map(letter -> kind.inCluster(
                                         letter.call().to().type(), Causes.of(letter.failure()), 1, letter.failure()))
                                 .toList();
-                        // Counts only if the page is full, because the count may include letters newer than the page.
+                        // Uses the shard's count of dead letters only if the page is full, because the count may
+                        // include letters that are newer than the page.
                         return sample.size() < page.limit()
                                 ? sample
                                 : Findings.sampled(

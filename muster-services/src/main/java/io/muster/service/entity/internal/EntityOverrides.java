@@ -26,7 +26,7 @@ public final class EntityOverrides {
 
     private final Map<String, String> values = new TreeMap<>();
 
-    /** Reads the keys, whose values the configuration has checked. */
+    /** Reads the properties under {@code muster.entity}. The configuration has already validated their values. */
     public EntityOverrides(MusterConfig config) {
         values.putAll(config.beans());
         values.keySet().removeIf(key -> !key.startsWith(PREFIX));
@@ -83,7 +83,7 @@ public final class EntityOverrides {
         return changed.shardGroup(group).build();
     }
 
-    /** Returns the keys that belong to none of these types. */
+    /** Returns the names of the properties under {@code muster.entity} that apply to none of these entity types. */
     public List<String> unusedKeys(Collection<String> types) {
         return values.keySet().stream()
                 .filter(key -> Stream.concat(Stream.of(""), types.stream())

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The entity types of one node, with what all its shards share. This class is thread-safe. */
+/** The entity types of one node, and the codecs and counters that its shards share. This class is thread-safe. */
 final class EntityRegistry {
     private final Map<String, EntityModel> models = new ConcurrentHashMap<>();
     private final Map<Class<?>, TypeCodec<Object>> stateCodecs = new ConcurrentHashMap<>();
@@ -135,7 +135,7 @@ final class EntityRegistry {
                 "node '" + node + "' does not know " + what + ": deploy it on all nodes");
     }
 
-    /** Returns the codecs of the classes as which this node has read or saved the states of a type. */
+    /** Returns the codecs of the state classes that this node has read or saved for an entity type. */
     List<TypeCodec<Object>> stateCodecs(String entityType) {
         return statePlaces.keySet().stream()
                 .filter(each -> each.entityType.equals(entityType))

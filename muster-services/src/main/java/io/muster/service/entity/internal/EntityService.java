@@ -73,7 +73,9 @@ final class EntityService implements ClusterEntities {
         return shards.layout().locate(model.shardGroup(id), model.type().name(), id);
     }
 
-    /** Returns the context of the calling thread, or null if it has none or the shard cannot carry one yet. */
+    /**
+     * Returns the caller's context to send with a call, or null if it has none or the shard's command level is too low.
+     */
     CallContexts.@Nullable Values context(ShardId shard) {
         WorkflowThread.forbid("an entity");
         SortedMap<String, String> values =
@@ -167,7 +169,7 @@ final class EntityService implements ClusterEntities {
                 .toList();
     }
 
-    /** Looks in every shard group, because the type may be unknown or may have changed its group. */
+    /** Deletes the state in every shard group, because the type may be unknown or may have changed its group. */
     @Override
     public boolean deleteState(String type, String id) {
         Address address =

@@ -35,8 +35,8 @@ final class EntityWorker implements PartWorker {
     private static final int INSTANCES_MAX = 10_000;
 
     /**
-     * The number of instances on a node from which each new one evicts an idle one. It is below {@code INSTANCES_MAX}
-     * because an eviction takes a moment.
+     * Once a node has this many entities in memory, each new one evicts an idle one. The number is below {@code
+     * INSTANCES_MAX} because an eviction takes a moment.
      */
     private static final int CROWDED = 9_000;
 
@@ -173,7 +173,10 @@ final class EntityWorker implements PartWorker {
         return host;
     }
 
-    /** Lets the stored calls of an entity wait, because only a newer build can read the next one or the state. */
+    /**
+     * Suspends an entity's stored calls for {@code HOLD}, because only a newer build can read the next call or the
+     * state.
+     */
     void hold(Activation entity, Unreadable newer) {
         reportWaiting(entity.address(), newer.need(), newer.lacking());
         change(() -> entity.heldUntil = Waits.deadline(host, HOLD));
@@ -215,7 +218,7 @@ final class EntityWorker implements PartWorker {
         }
     }
 
-    /** Returns the entity in memory, or null if this node has no room for it. Needs the lock. */
+    /** Returns the entity's activation, creating it if necessary, or null if this node has no room. Needs the lock. */
     @Nullable
     Activation activate(Address address, EntityModel model) {
         Activation known = entities.get(address);
@@ -253,7 +256,7 @@ final class EntityWorker implements PartWorker {
         }
     }
 
-    /** Takes stored and best-effort calls in turns, so that neither kind starves the other. */
+    /** Returns the entity's next job, or null. Stored and best-effort calls alternate, so that neither kind starves. */
     private Activation.@Nullable Job take(Activation entity) {
         Inboxes.Message message = entity.mailboxFirst && !entity.mailbox.isEmpty() ? null : nextStored(entity);
         if (!leader.accepting()) {
@@ -391,7 +394,7 @@ final class EntityWorker implements PartWorker {
         });
     }
 
-    /** Refuses the waiting calls and ends all instances, each after its last thread. */
+    /** Refuses the queued best-effort calls, and disposes of each entity once its last thread has finished. */
     void end() {
         change(() -> {
             ended = true;

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The queries that callers of entities run on a shard. They are named, so a node without a replica can send them. */
 final class InboxQueries {
-    /** Selects the messages in a state after an id, for one entity or for all. */
+    /**
+     * Selects a page of the messages that are in {@code state} and follow the id {@code after}, for one entity or for
+     * all.
+     */
     record Page(
             StoredMessage.State state,
             String after,
@@ -24,24 +27,24 @@ final class InboxQueries {
     /** How a stored call has ended: as a dead letter, with a reply, or with neither if the reply is gone. */
     record Ending(Inboxes.@Nullable Message dead, Replies.@Nullable Reply reply) {}
 
-    /** A call that a full shard is asked to admit, at the caller's time of day. */
+    /** A call that a full shard is asked to admit. {@code now} is the time of day at the caller. */
     record Candidate(Address to, String method, long now) {}
 
     /** Whether a call may free space in a full shard. */
     enum Relief {
-        /** It cannot, because its entity has no saved state. */
+        /** The call cannot free space, because its entity has no saved state. */
         NONE,
-        /** Its entity has a state, but its method has freed no space lately, or other calls are waiting. */
+        /** The entity has a saved state, but the method has not freed space recently, or other calls are waiting. */
         UNLIKELY,
         POSSIBLE
     }
 
     record Sizes(List<SavedStates.Size> sizes) {}
 
-    /** Selects the states of a type after an id. */
+    /** Selects a page of the saved states of one entity type, starting after the entity {@code after}. */
     record Following(Address after, int limit) {}
 
-    /** The calls in the inboxes of a shard, and its dead letters. */
+    /** The number of queued or retrying calls in a shard, and the number of its dead letters. */
     record Counts(long queued, long dead) {}
 
     /** The number of queued calls from which a full shard rates every further call as unlikely to free space. */
