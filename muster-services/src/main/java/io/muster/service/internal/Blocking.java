@@ -11,12 +11,15 @@ public final class Blocking {
 
     private Blocking() {}
 
-    /** Receives the waits of one thread, on that thread. Its own waits are not reported. */
+    /** Is told when a thread begins and ends a wait, on that thread. Waits inside the listener are not reported. */
     public interface Listener {
         /** Reports that a wait begins. */
         void blocked();
 
-        /** Reports that the wait has ended. It may block, and keeps an interrupt in the thread's flag. */
+        /**
+         * Reports that the wait has ended. This method may block. If it is interrupted, it leaves the interrupt flag
+         * set.
+         */
         void resumed();
     }
 
@@ -35,7 +38,7 @@ public final class Blocking {
         LISTENER.set(listener);
     }
 
-    /** Runs a wait, and reports it once, however many waits it contains. */
+    /** Runs {@code wait} and reports it to this thread's listener. Waits nested inside it are not reported again. */
     public static <T> T during(Wait<T> wait) throws InterruptedException {
         Listener listener = LISTENER.get();
         if (listener == null) {

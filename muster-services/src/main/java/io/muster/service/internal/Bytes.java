@@ -13,7 +13,7 @@ public final class Bytes extends DigestedBytes implements Comparable<Bytes> {
     /** The string of length 0. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
-    /** A digest for reuse, because creating one costs more than hashing a key. */
+    /** A {@code MessageDigest} for reuse, because creating one costs more than hashing a key. */
     private static final AtomicReference<@Nullable MessageDigest> SPARE_SHA = new AtomicReference<>();
 
     private final byte[] array;

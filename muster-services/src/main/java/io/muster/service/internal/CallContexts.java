@@ -41,7 +41,7 @@ public final class CallContexts {
         <R extends @Nullable Object> R run(Callable<R> code) throws Exception;
     }
 
-    /** The values that travel with one call, in the form that commands have. */
+    /** The context values that travel with one call, as a command stores them. */
     public record Values(SortedMap<String, String> byName) {}
 
     /** Finds the carriers on the class path. */
@@ -49,12 +49,14 @@ public final class CallContexts {
         ServiceLoader.load(ContextCarrier.class).forEach(carriers::add);
     }
 
-    /** Sets the starts that callers have committed to the outbox. */
+    /** Sets the object that finds the workflow and job starts that are still in the outbox. */
     public void usePendingStarts(PendingStarts next) {
         pendingStarts = next;
     }
 
-    /** Returns the starts that callers have committed to the outbox, or null if this node has none. */
+    /**
+     * Returns the object that finds the workflow and job starts that are still in the outbox, or null if none is set.
+     */
     public @Nullable PendingStarts pendingStarts() {
         return pendingStarts;
     }
@@ -98,7 +100,8 @@ public final class CallContexts {
     }
 
     /**
-     * Starts a span whose parent is the trace parent in {@code values}. Without one, {@code trace} selects the trace.
+     * Starts a span under the trace parent in {@code values}. If there is none, the text {@code trace} identifies the
+     * trace.
      */
     public static Tracer.Span startSpan(
             Tracer tracer, Map<String, String> values, String trace, String name, Map<String, String> attributes) {
@@ -110,7 +113,10 @@ public final class CallContexts {
         inTransaction = active;
     }
 
-    /** Warns, once for each kind of call, if the calling thread has a transaction that the call does not wait for. */
+    /**
+     * Warns, once for each kind of call, if a call is made inside a JTA transaction, because it takes effect regardless
+     * of the commit.
+     */
     public void noteDirectCall(String kind) {
         if (!warned.contains(kind) && inTransaction.getAsBoolean() && warned.add(kind)) {
             Driver.LOG.log(
@@ -128,7 +134,10 @@ public final class CallContexts {
         scope = next;
     }
 
-    /** Runs code with values set on the calling thread. It throws what the code or a carrier throws. */
+    /**
+     * Runs code while the carriers have restored {@code values} on the calling thread. Throws what the code or a
+     * carrier throws.
+     */
     public <R extends @Nullable Object> R run(Map<String, String> values, Callable<R> code) throws Exception {
         if (carriers.isEmpty()) {
             return code.call();

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Repeatedly compares a service's state with what runs on this node. It looks at least once a second, so a lost notice
- * delays work but never strands it.
+ * Runs a service's background step repeatedly. A step compares the service's state with what runs on this node. It runs
+ * at least once a second, so a lost notice delays work but never blocks it for good.
  *
  * <p>The steps run on a shared pool of platform threads, so that user code cannot starve them. They must not call user
  * code, except in a driver {@linkplain #forUserCode made for that}.
@@ -64,7 +64,7 @@ public final class Driver {
             return step.get();
         } catch (MusterException e) {
             LOG.log(Level.DEBUG, () -> name + " tries again after " + e.getMessage());
-            // The application closed the node without closing its services.
+            // Stops the driver if the application has closed the node without closing its services.
             stopped |= e instanceof NotReadyException node && node.phase() == ClusterStatus.Phase.STOPPED;
             return AFTER_REFUSAL;
         } catch (Throwable e) {

@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Raises a service group to the level of its upgrade command, once all members support it. A higher level is reached
- * only by the first command that needs it, so the state stays readable by the older release until then. This class is
- * thread-safe.
+ * Raises a service group to the command level of its upgrade command, once all members support that level. The group
+ * reaches any higher level only with the first command that needs it, so an older Muster version can read the state
+ * until then. This class is thread-safe.
  *
  * @param <C> the sealed type of the commands
  */
@@ -45,7 +45,9 @@ final class GroupUpgrader<C> {
         this.askAgainAt = group.host().nanoTime();
     }
 
-    /** Starts the attempts of the leader, and returns the action that stops them. */
+    /**
+     * Starts the driver that tries the upgrade while this node leads the group, and returns the action that stops it.
+     */
     Runnable start() {
         if (group.onClient()) {
             return () -> {};
@@ -75,7 +77,7 @@ final class GroupUpgrader<C> {
         if (tried || reached()) {
             return;
         }
-        // The replica knows the level and the members only when it has caught up.
+        // Reads linearizably, because the replica knows the level and the members only once it has caught up.
         if (currentLevel(options.timeout()) < state.levelOf(upgrade)) {
             if (group.onClient()) {
                 awaitLeadersAttempt(options.timeout());
@@ -86,7 +88,7 @@ final class GroupUpgrader<C> {
         tried = true;
     }
 
-    /** A client leaves the upgrade to the leader, which makes an attempt every second. */
+    /** Waits briefly on a client for the leader, which tries the upgrade every second. */
     private void awaitLeadersAttempt(Duration timeout) {
         long deadline = Waits.deadline(group.host(), Waits.min(timeout, Driver.IDLE.multipliedBy(2)));
         while (!reached() && Waits.left(group.host(), deadline).isPositive()) {
@@ -151,8 +153,8 @@ final class GroupUpgrader<C> {
 
     private void attempt(WriteOptions options) {
         ClusterStatus status = group.node().glance(group.group().name());
-        // After a numbered recovery, absent members are not waited for: a Muster version that numbers its recoveries
-        // has chosen the members.
+        // Does not wait for absent members after a recovery that has a number. The members were then chosen under a
+        // Muster version that numbers its recoveries.
         if (Recoveries.numberOf(status.term()) > 0
                 || levels.allConfirm(status.members(), state.levelOf(upgrade), MemberLevels.WAIT)) {
             MemberLevels.raise(status.group(), () -> group.callAtAnyLevel(upgrade, options));

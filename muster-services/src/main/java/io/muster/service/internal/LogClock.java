@@ -19,7 +19,10 @@ public final class LogClock {
         this.observedAt = host.nanoTime();
     }
 
-    /** Records the log time of a command that was sent at the given monotonic time and has just been answered. */
+    /**
+     * Adjusts the estimate to the log time of a command that was just answered. {@code sent} is when it was sent, in
+     * monotonic time.
+     */
     public void observe(Instant logTime, long sent) {
         correct(logTime);
         // A lag within the command's round trip is latency, not a difference between the clocks.
@@ -49,14 +52,16 @@ public final class LogClock {
         return offset.negated().compareTo(Driver.IDLE) > 0;
     }
 
-    /** Returns the estimate. It follows the time of day forward, but not back. */
+    /**
+     * Returns the estimated log time. It follows the node's clock when that jumps forward, but not when it jumps back.
+     */
     public Instant now() {
         Instant byTimeOfDay = host.clock().instant().plus(offset);
         Instant byElapsedTime = observed.plusNanos(host.nanoTime() - observedAt);
         return byTimeOfDay.isAfter(byElapsedTime) ? byTimeOfDay : byElapsedTime;
     }
 
-    /** Returns the log time of the services as far as this node knows it without an observation. */
+    /** Returns this node's estimate of the services' log time, without the corrections that an instance makes. */
     public static Instant now(Host host) {
         return host.system().logTime(host.clock().instant());
     }

@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * Decides whether a service may raise the level of its commands, by asking the members which level they apply. Service
- * groups and shards both use it. This class is thread-safe.
+ * Decides whether a service may raise its command level, by asking the members which level they support. Service groups
+ * and shards both use it. This class is thread-safe.
  *
- * <p>The leader's usual check assumes that a member it has never met supports a command. That suffices for commands of
- * the application. An automatic upgrade needs more: an answer from every member. When the application first uses a
- * feature, the other members' records of an absent member are enough.
+ * <p>For commands of the application, the leader assumes that a member it has never met supports them. An automatic
+ * upgrade is stricter, and needs an answer from every member. When the application first uses a feature of a higher
+ * level, an absent member is judged by the other members' records of it.
  */
 public final class MemberLevels {
     /** The usual wait for the answers. */
@@ -50,7 +50,7 @@ public final class MemberLevels {
     private record Heard(int level, PeerRecord start) {}
 
     /**
-     * Starts to answer the other members.
+     * Creates an instance, which starts to report {@code level} to the other members when they ask.
      *
      * @param warning the code and the subject of the warning that a member delays an upgrade
      */
@@ -78,7 +78,10 @@ public final class MemberLevels {
         return !members.isEmpty() && unconfirmed.isEmpty();
     }
 
-    /** Writes the command that raises the level of a group. The group keeps its level if the leader refuses it. */
+    /**
+     * Runs {@code write}, which submits the command that raises a group's level. A refusal by the leader is only
+     * logged.
+     */
     public static void raise(String group, Runnable write) {
         try {
             write.run();

@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * What the reachable members have stored about an absent one. If that member has served with an older Muster version, a
- * majority has met it then. The records of any majority therefore reveal such a rollback.
+ * The records that the reachable members have stored about an absent member. If that member has been rolled back to an
+ * older Muster version and has served with it, a majority has met it since. The records of any majority therefore
+ * reveal the rollback.
  *
  * @param known the records of the members that have met the absent one
  * @param services the hash of the commands of this node's services, or 0 if it is unknown
@@ -36,8 +37,8 @@ record PeerRecords(List<PeerRecord> known, int services, boolean ofMajority) {
                 .collect(Collectors.toMap(id -> id, id -> ask(node, id, absent)));
         MemberLevels.await(node, answers.values(), Driver.IDLE);
         List<PeerRecord> known = new ArrayList<>();
-        // A client uses a member's hash of commands instead of its own. The caller has asked the members for their
-        // level.
+        // A client takes the hash of the commands from a member instead of itself. The caller has already checked the
+        // levels of the members that answer.
         boolean outsider = members.stream().noneMatch(member -> member.id().equals(node.id()));
         int services = 0;
         int surplus = 0;

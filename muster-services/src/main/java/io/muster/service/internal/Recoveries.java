@@ -2,11 +2,11 @@ package io.muster.service.internal;
 
 import io.muster.ApplyContext;
 
-/** The latest restore or forced new cluster of a service group. It is recorded from command level 2. */
+/**
+ * Records the latest recovery of a service group, that is, a restore or a forced new cluster. Requires command level 2.
+ */
 public final class Recoveries {
-    /**
-     * The lowest recovery number that is a time. Lower numbers come from Muster's first release, which counted from 1.
-     */
+    /** The lowest recovery number that is a timestamp. Muster's first release counted recoveries from 1 instead. */
     private static final long FIRST_NUMBER = 1_000_000;
 
     private static final long PER_MILLISECOND = 1024;
@@ -30,7 +30,7 @@ public final class Recoveries {
         return recovery < FIRST_NUMBER ? 0 : recovery;
     }
 
-    /** Records a recovery, and returns whether this entry is the first after it. */
+    /** Records a new recovery if the entry's term shows one, and returns whether it did. */
     public boolean record(ApplyContext context) {
         long recovery = numberOf(context.term());
         if (recovery <= number.value() || tables.level() < Levels.RECOVERIES) {
@@ -47,8 +47,8 @@ public final class Recoveries {
     }
 
     /**
-     * Returns a number above those that a counter can have reached before the recovery, or 0 if there was none. It
-     * assumes fewer than a million increments a second on average, and fits a JSON number.
+     * Returns a number above any that a counter can have reached before the recovery, or 0 if there was no recovery.
+     * This assumes fewer than a million increments a second on average. The result fits a JSON number.
      */
     public long floor() {
         return Math.max(number.value() * 1000, millis.value()) * PER_MILLISECOND;

@@ -51,7 +51,10 @@ final class RowMap<K, V> {
         rows = new LinkedHashMap<>();
     }
 
-    /** Captures the rows for another thread, which gets them in the order of a {@link LargeMap} at any size. */
+    /**
+     * Captures the rows for another thread. They iterate in the order of a {@link LargeMap}, even if the table is
+     * small.
+     */
     Supplier<Map<K, V>> freeze() {
         if (rows instanceof LargeMap<K, V> large) {
             Map<K, V> frozen = large.freeze();

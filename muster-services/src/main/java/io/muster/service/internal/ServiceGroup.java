@@ -85,7 +85,7 @@ public final class ServiceGroup<C, R> {
         return client;
     }
 
-    /** Returns the queries of this group, which the first call creates. */
+    /** Returns the named queries of this group. The first call creates them with {@code factory}. */
     public synchronized Queries queries(Function<ServiceGroup<?, ?>, Queries> factory) {
         Queries known = queries;
         if (known == null) {
@@ -95,7 +95,7 @@ public final class ServiceGroup<C, R> {
         return known;
     }
 
-    /** Returns the queries through which a client reads the level. */
+    /** Returns the named queries, through which a client asks the leader for the command level. */
     Queries leader() {
         return Objects.requireNonNull(queries, "the service has declared no query");
     }
@@ -177,7 +177,7 @@ public final class ServiceGroup<C, R> {
         return read(Consistency.LINEARIZABLE, query);
     }
 
-    /** Runs a query on this replica as it is. */
+    /** Runs a query on the local replica, which may be behind. */
     public <T extends @Nullable Object> T local(Supplier<T> query) {
         return read(Consistency.LOCAL, query);
     }

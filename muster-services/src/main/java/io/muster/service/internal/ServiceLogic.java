@@ -13,7 +13,7 @@ public interface ServiceLogic<C, R> {
     /** Returns all replicated state. */
     Tables tables();
 
-    /** Applies a command. A refusal is a reply: an exception halts the replica. */
+    /** Applies a command. It must return a refusal as a reply, because an exception halts the replica. */
     R apply(C command, ApplyContext context);
 
     /** Returns a command without the parts that may differ between its repetitions, or null if it has no such parts. */
@@ -26,7 +26,10 @@ public interface ServiceLogic<C, R> {
         return 1;
     }
 
-    /** Returns the level that introduced a command. The leader withholds it until all members support that level. */
+    /**
+     * Returns the level that introduced a command. The leader accepts the command only once all members support that
+     * level.
+     */
     default int level(C command) {
         return 1;
     }

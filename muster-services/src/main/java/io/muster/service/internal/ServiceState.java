@@ -39,7 +39,10 @@ public final class ServiceState<C, R> implements CommandHandler {
     // synchronized, because a race only causes an unnecessary check.
     private byte @Nullable [] justEncoded;
 
-    /** Creates the handler. Groups of one kind, such as all shards, share their command numbers. */
+    /**
+     * Creates the handler. The command numbers derive from {@code kind}, so groups of one kind, such as all shards,
+     * share them.
+     */
     public ServiceState(String kind, Class<C> commandType, Class<R> replyType, ServiceLogic<C, R> logic) {
         this.kind = kind;
         this.logic = logic;

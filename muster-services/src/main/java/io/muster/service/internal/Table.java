@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the row type
  */
 public final class Table<K, V> extends Rows {
-    /** How many later puts occur before a row is hashed into the digest. Must be a power of two. */
+    /** The number of most recent puts whose rows are not yet hashed into the digest. Must be a power of two. */
     private static final int UNHASHED_MAX = 64;
 
     private final TypeCodec<K> keys;
@@ -69,7 +69,7 @@ public final class Table<K, V> extends Rows {
         values = ServiceCodecs.of(rowType);
     }
 
-    /** Adds an index to the still empty table. */
+    /** Adds an index. The table must still be empty. */
     public void index(Index<K, V> index) {
         indexes.add(index);
     }
@@ -80,7 +80,7 @@ public final class Table<K, V> extends Rows {
         return stored == null ? null : stored.row;
     }
 
-    /** Returns a row that an index has named. */
+    /** Returns a row that must exist, such as one whose key comes from an index. */
     public V require(K key) {
         return Objects.requireNonNull(find(key), "an index names a missing row");
     }

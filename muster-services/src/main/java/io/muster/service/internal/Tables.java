@@ -61,7 +61,7 @@ public final class Tables {
         return (int) Math.max(1, level.value());
     }
 
-    /** Records that the group applies a command of a level. */
+    /** Records that the group has applied a command of the level {@code applied}. */
     public void reach(int applied) {
         level.set(Math.max(level.value(), applied));
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits a tick on the leader of a group whenever one of its {@link Timers} is due. */
 public final class TimerDriver {
-    /** The wait after a tick that fired nothing: log time is behind this node's clock. */
+    /** The wait after a tick that fired no timer, which happens if log time is behind this node's clock. */
     private static final Duration AFTER_EARLY_TICK = Duration.ofMillis(100);
 
     /** How often a follower with a due timer checks whether it has become the leader. */
@@ -32,7 +32,7 @@ public final class TimerDriver {
         /** Records that timers are due, unless that is already recorded. */
         void begin(String cause, String example);
 
-        /** Records that they have fired, or are no longer due on this node. */
+        /** Records that the due timers have fired, or that this node is no longer responsible for them. */
         void end();
 
         /** Records that the driver has stopped. */

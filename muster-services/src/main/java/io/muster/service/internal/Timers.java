@@ -55,8 +55,8 @@ public final class Timers<K> {
     }
 
     /**
-     * Delays the tick for one key's timer until the next full second. The stored time and its application are
-     * unchanged.
+     * Lets the tick for this key's timer wait until the next full second. The stored due time is unchanged, so an
+     * earlier tick still fires the timer. Applies to one key at a time.
      */
     public void coarsen(K key) {
         coarse = key;
@@ -76,7 +76,7 @@ public final class Timers<K> {
         return Optional.ofNullable(table.find(key)).map(due -> Instant.ofEpochMilli(due.time()));
     }
 
-    /** Returns whether the timer of a key is due at an epoch millisecond. */
+    /** Returns whether the timer of a key is set to exactly the epoch millisecond {@code millis}. */
     public boolean isSetTo(K key, long millis) {
         Due due = table.find(key);
         return due != null && due.time() == millis;

@@ -8,7 +8,10 @@ import java.lang.System.Logger.Level;
 public final class UserFailures {
     private UserFailures() {}
 
-    /** Returns a failure, unless it is the error with which the simulator ends the threads of a crashed node. */
+    /**
+     * Returns {@code thrown}, but rethrows it if it is the error with which the simulator ends a crashed node's
+     * threads.
+     */
     public static <T extends Throwable> T unlessCrash(T thrown) {
         if (thrown instanceof Error error && error.getClass().getName().startsWith("io.muster.testing.")) {
             throw error;

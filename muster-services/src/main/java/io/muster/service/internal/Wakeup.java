@@ -19,7 +19,7 @@ public final class Wakeup {
         signal.complete(true);
     }
 
-    /** Waits for a signal or the limit. The caller must look at its state afterwards. */
+    /** Waits until a signal comes or {@code limit} passes. The caller must then check its condition again. */
     public void await(Duration limit) throws InterruptedException {
         if (Waits.done(host, signal, limit)) {
             signal = new CompletableFuture<>();

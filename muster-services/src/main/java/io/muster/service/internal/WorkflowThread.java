@@ -15,7 +15,7 @@ public final class WorkflowThread {
         return CONTEXT.get();
     }
 
-    /** Marks this thread, or removes the mark. */
+    /** Marks this thread as running the workflow with this context. Null removes the mark. */
     public static void set(@Nullable Object context) {
         CONTEXT.set(context);
     }

@@ -45,8 +45,8 @@ final class NestedCalls {
             return running(entity, id);
         }
         boolean inOrder = entity.type().concurrency() == 1;
-        // A message has certainly not begun only if no earlier leader could reach it. Such a leader may have run it,
-        // and may have committed its SQL.
+        // A call may be withdrawn only if no earlier leader can have delivered its message. Such a leader may have run
+        // the method and committed its SQL.
         boolean untouched = message.failure().isEmpty()
                 && (message.token() == worker.leader().token()
                         || (inOrder && !first.id().equals(id)));
@@ -74,7 +74,9 @@ final class NestedCalls {
                 : entity.waits.stream().map(Activation.Waiting::on).toList();
     }
 
-    /** Removes a call if it is still held up and has not begun, and completes the result with whether it did. */
+    /**
+     * Removes a call if it is still blocked and has not begun. Completes {@code result} with whether it was removed.
+     */
     void withdraw(NestedRequest.Call call, CompletableFuture<Boolean> result) {
         worker.change(() -> {
             Standing standing = standing(call);

@@ -7,8 +7,8 @@ import io.muster.service.sharding.internal.ShardId;
 import java.util.List;
 
 /**
- * A request about a call for which an entity waits. It has its own topic, which nodes of earlier releases refuse
- * without any effect.
+ * A request that sends, probes or withdraws a call from one entity to another, for deadlock detection. These requests
+ * have their own topic, which nodes with an earlier Muster version refuse without any effect.
  */
 sealed interface NestedRequest {
     /** The topic of these requests. */
@@ -33,9 +33,10 @@ sealed interface NestedRequest {
     record Wait(String id, Address from, Call call) {}
 
     /**
-     * What holds up a call.
+     * What blocks a call.
      *
-     * @param behind the waits of the called entity, one of which must end before the call can; empty if it can go on
+     * @param behind the waits of the called entity, one of which must end before the call can proceed; empty if the
+     *     call is not blocked
      * @param withdrawable whether the call has certainly not begun
      */
     record Standing(List<Wait> behind, boolean withdrawable) {

@@ -33,7 +33,7 @@ final class NestedWait {
     private long deadline;
     private CycleSearch.@Nullable Cycle found;
 
-    /** Waits for the outcome of the call, and returns empty at the limit. */
+    /** Waits up to {@code limit} for the outcome of the call, and returns empty if there is none by then. */
     interface Outcome<T> {
         Optional<T> await(Duration limit) throws InterruptedException;
     }
@@ -58,9 +58,9 @@ final class NestedWait {
     }
 
     /**
-     * Returns the outcome, or empty at the limit.
+     * Returns the outcome of the call, or empty if {@code limit} passes first.
      *
-     * @throws CycleException if this wait was chosen to end a cycle
+     * @throws CycleException if this wait was chosen to fail in order to end a deadlock
      */
     <T> Optional<T> await(Duration limit, Outcome<T> outcome) throws InterruptedException, CycleException {
         deadline = Waits.deadline(host, limit);

@@ -81,7 +81,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
 
     @Override
     public T client() {
-        // Locating an entity takes a SHA-256, so a client does it once.
+        // Locates the shard once for all calls of this proxy, because that takes a SHA-256 hash.
         ShardId shard = service.locate(model, address.id());
         return proxy((proxy, method, arguments) -> send(shard, record(method, arguments), false));
     }
@@ -172,7 +172,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         Turn turn = Turn.current();
         List<Address> callers = turn == null || tell ? List.of() : turn.chain();
         check(method, turn != null, callers);
-        // No warning for a tell that a persisted method commits with its result: it is in the method's transaction.
+        // Warns of a tell inside a JTA transaction, unless a persisted method commits the tell with its result.
         if (tell && !(method.rpc().persisted() && options.key() == null && turn != null && turn.message() != null)) {
             service.contexts().noteDirectCall("tell");
         }
@@ -204,8 +204,8 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
                         .store(shard, enqueue, key, "", options.timeout())
                         .id()
                 : service.stored().call(shard, enqueue, key, method, options.timeout(), id -> {
-                    // Only replies under generated keys are dropped when this method ends. One under the caller's key
-                    // must stay.
+                    // Marks the reply for removal when the calling method ends, unless the application has chosen the
+                    // idempotency key. A reply under such a key must stay.
                     if (turn != null && options.key() == null) {
                         turn.called(id);
                     }

@@ -43,7 +43,7 @@ record RpcMethod(
         FailureCodec failures,
         boolean transactional,
         @Nullable StoredPlace place) {
-    /** The largest arguments, result, element or saved state. */
+    /** The maximum encoded size of a call's arguments, a result, a stream element or a saved state. */
     static final int BYTES_MAX = 256 << 10;
 
     static Bytes bounded(byte[] bytes, String what, Object whose) {

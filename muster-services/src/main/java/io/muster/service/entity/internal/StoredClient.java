@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores persisted calls, and waits for their replies wherever the shard is. */
 final class StoredClient {
-    /** The largest arguments of a call that a full shard admits after its reserve above the size limit is used up. */
+    /**
+     * The maximum size of the arguments of a call that may free space, once a full shard has also used up its reserve.
+     */
     private static final int SMALL_ARGUMENTS = 1024;
 
     private final PartClient<Inboxes, InboxCommand, Inboxes.Receipt> shards;
@@ -72,7 +74,10 @@ final class StoredClient {
                 && reply.body().equals(Replies.WITHDRAWN);
     }
 
-    /** Stores a call. The suffix of the key is empty unless the call replaces a withdrawn one. */
+    /**
+     * Stores a call. {@code suffix} is appended to the idempotency key, and is empty unless the call replaces a
+     * withdrawn one.
+     */
     Inboxes.Receipt store(
             ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, String suffix, Duration timeout) {
         admit(shard, enqueue);
@@ -93,8 +98,8 @@ final class StoredClient {
     }
 
     /**
-     * Returns the forms in which a call may already be stored under its key, beginning with the form for a new call.
-     * They differ because at command level 1 a call carries the idempotency window of its node.
+     * Returns the commands that may already be stored under this call's idempotency key, starting with the one to use
+     * for a new call. There can be two, because at command level 1 a call carries its node's idempotency window.
      */
     private List<InboxCommand.Enqueue> forms(ShardId shard, InboxCommand.Enqueue enqueue) {
         InboxCommand.Call call = enqueue.call();
@@ -120,7 +125,8 @@ final class StoredClient {
                                 .withIdempotencyKey(
                                         key == null ? null : scoped(tell.call().to(), key)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        // The conflict names the scoped key, which the caller does not know.
+                        // Reports a conflict with the caller's key, because the original names the scoped key, which
+                        // the caller does not know.
                         failure.getCause() instanceof IdempotencyConflictException conflict
                                 ? new IdempotencyConflictException(
                                         String.valueOf(key),
@@ -139,7 +145,7 @@ final class StoredClient {
         }
     }
 
-    /** A full shard still admits the calls that let accepted work finish, and those that may free space. */
+    /** Returns whether a full shard still admits a call, because it lets accepted work finish or may free space. */
     private boolean mayPassLimit(ShardId shard, InboxCommand.Call call, long bytes) {
         boolean reserve = shards.hasReserve(shard, bytes);
         Turn turn = Turn.current();

@@ -42,7 +42,10 @@ public record StoredTell(
                 entity.getClass().getName() + " is not a reference of Muster: get one from Entities.ref");
     }
 
-    /** Stores the call in its shard, once for the caller's key or else for the given one. */
+    /**
+     * Stores the tell in its shard. Its idempotency key is {@code key}, or {@code idempotencyKey} if {@code key} is
+     * null.
+     */
     void send(EntityService service, String idempotencyKey) {
         ShardId shard = shard(service);
         var unused = service.stored()

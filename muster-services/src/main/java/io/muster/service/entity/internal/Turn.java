@@ -178,7 +178,9 @@ final class Turn {
         return message;
     }
 
-    /** Returns the entities that wait while this one calls another. */
+    /**
+     * Returns the chain of callers for a call that this entity makes: the entities that wait for it, and then itself.
+     */
     List<Address> chain() {
         return Stream.concat(call == null ? Stream.empty() : call.callers().stream(), Stream.of(address()))
                 .toList();
@@ -284,7 +286,10 @@ final class Turn {
         return message == null ? null : message.id() + "/" + method + "/" + calls.merge(to + method, 1, Integer::sum);
     }
 
-    /** Notes a call under a key from {@link #nextKey}. Its reply is dropped when this message has ended. */
+    /**
+     * Records a call that was made with a key from {@link #nextKey}. Its reply is dropped when this turn's message has
+     * ended.
+     */
     void called(String messageId) {
         if (message != null && nested.size() < NESTED_MAX) {
             nested.add(messageId);

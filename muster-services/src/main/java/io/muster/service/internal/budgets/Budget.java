@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The present use of a limit whose content expires.
+ * A size limit on content that expires, such as idempotency keys, and how much of it is used.
  *
  * @param name what is limited
  * @param remedy what an operator can do before the limit is reached
- * @param limit the use at which work is refused
- * @param parts the content, by how long it is kept
+ * @param limit the size at which work is refused
+ * @param parts the content, grouped by how long it is kept
  */
 public record Budget(String name, String remedy, long limit, List<Part> parts) {
     /**

@@ -45,7 +45,7 @@ public final class BudgetForecast {
         sources.add(source);
     }
 
-    /** Starts to sample the budgets of the idempotency keys and those that are added. */
+    /** Starts to sample the budget of the idempotency keys, and the budgets added with {@code watch}. */
     public void start(MusterNode node) {
         watch(() -> KeyBudgets.of(node.config(), node.metrics()));
         node.telemetry().gauge("muster_budgets_exhausting", () -> expected.size());

@@ -11,8 +11,8 @@ import java.util.List;
  */
 final class Trend {
     /**
-     * The number of sampling intervals in each of three spans. The rate is the median of the spans' rates, which
-     * ignores a single burst.
+     * The trend compares three consecutive spans, each of this many sampling intervals. Its rate is the median of their
+     * rates, which ignores a single burst.
      */
     private static final int SPAN = 5;
 

@@ -15,10 +15,10 @@ import java.util.stream.Collectors;
 
 /**
  * The {@code Definition}s of all builds that have run in the cluster, each with the start time of the first node that
- * had it. The order of these times distinguishes a field or method that a newer build has added from one that this
- * build has removed. A build that returns in a rollback keeps its first time.
+ * had it. These times tell whether a field or method that this build lacks was added by a newer build, or removed by
+ * this one. A build that is deployed again in a rollback keeps its first time.
  *
- * <p>Histories merge in any order, because the earliest time wins. This class is thread-safe.
+ * <p>Histories can be merged in any order, because the earliest time wins. This class is thread-safe.
  */
 final class BuildHistory {
 
@@ -32,8 +32,8 @@ final class BuildHistory {
     private static final int TYPES_WEIGHT_MAX = 256 << 10;
 
     /**
-     * The most places that are recorded with the same types. It keeps generated names, such as one collection for each
-     * user, from filling the history.
+     * The maximum number of places, such as collections, that are recorded with the same types. It keeps generated
+     * names, such as one collection for each user, from filling the history.
      */
     private static final int PLACES_PER_TYPE_MAX = 100;
 
@@ -64,7 +64,7 @@ final class BuildHistory {
     /** The form in which a history is stored and sent. */
     record Entries(List<Entry> all) {}
 
-    /** Adds a definition of this node, which started at a time. Returns whether the node did not have it yet. */
+    /** Adds a definition of this node, whose start time is {@code started}. Returns false if it was already added. */
     synchronized boolean addOwn(Definition definition, long started) {
         if (!own.add(definition)) {
             return false;
@@ -88,7 +88,8 @@ final class BuildHistory {
         forgetOldest();
         indexTypes();
         verdicts.clear();
-        // Entries that were forgotten at once do not raise the revision, or two nodes would exchange them forever.
+        // An entry that was dropped again for lack of room does not raise the revision, or two nodes would exchange it
+        // forever.
         revision = revision + (news.stream().anyMatch(entry -> firstSeen.containsKey(entry.definition())) ? 1 : 0);
     }
 
@@ -155,7 +156,10 @@ final class BuildHistory {
         return own.stream().anyMatch(each -> each.covers(need));
     }
 
-    /** Returns a newer build's class that has a member which this node's class lacks, such as {@code Order.region}. */
+    /**
+     * Returns a newer build's definition of the class that has the member {@code lost}, such as {@code Order.region},
+     * which this node's class lacks.
+     */
     synchronized Optional<Definition> newerWith(String lost) {
         return remembered("member " + lost, () -> {
             String owner = lost.substring(0, Math.max(0, lost.indexOf('.')));
@@ -205,8 +209,8 @@ final class BuildHistory {
     }
 
     /**
-     * Turns a newer definition into a requirement for nodes. It omits the jar or the definition if this node has it
-     * too, because that part would not identify a node that can do better.
+     * Turns a newer definition into a requirement for nodes. If this node has the same jar, or satisfies the
+     * definition, the requirement omits that part, because it would not distinguish a node that can run the work.
      */
     private Definition asNeed(Definition newer) {
         if (hasJarOf(newer)) {

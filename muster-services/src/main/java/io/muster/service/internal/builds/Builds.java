@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the application's values, and refuses those that a newer build has written and this one cannot read whole.
- * The nodes exchange their {@link BuildHistory} outside the log, so no command depends on it. An instance that is not
- * started refuses nothing. A client's build counts like a member's, so a member drops no field that a client has
- * written. This class is thread-safe.
+ * Decodes the application's values, and refuses a value from a newer build if this build would lose a part of it. The
+ * nodes exchange their {@link BuildHistory} outside the log, so no command depends on it. Before {@code start}, nothing
+ * is refused. A client's build counts like a member's, so a member drops no field that a client has written. This class
+ * is thread-safe.
  */
 public final class Builds {
 
@@ -50,7 +50,7 @@ public final class Builds {
 
     private final BuildHistory history = new BuildHistory();
 
-    /** The latest revision that each member has confirmed. */
+    /** For each member, the latest revision of this node's history that it has received. */
     private final Map<String, Long> delivered = new ConcurrentHashMap<>();
 
     private final Map<String, CompletableFuture<?>> sending = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ public final class Builds {
      */
     private final Map<String, Long> doubts = new ConcurrentHashMap<>();
 
-    /** The requirements for stored types that this node satisfies, taken from the places that it has checked. */
+    /** The stored types that this node has for the places that it has checked, as requirements that it satisfies. */
     private final Set<Definition> ownTypes = ConcurrentHashMap.newKeySet();
 
     /**
@@ -120,7 +120,7 @@ public final class Builds {
         }
     }
 
-    /** Records that this node has a definition, which comes from the jar of a class. */
+    /** Records that this node has a definition, which comes from the jar that contains the class {@code source}. */
     public void define(Class<?> source, Definition definition) {
         Started now = started;
         long code = now == null ? 0 : CodeSources.hash(source);
@@ -157,8 +157,8 @@ public final class Builds {
     }
 
     /**
-     * Like {@link #beforeRead}, and then records that the place holds values of this node's types. A build that is
-     * refused therefore leaves no record. Includes {@link #announce}.
+     * Calls {@link #announce} and {@link #beforeRead}, and then records that the place holds values of this node's
+     * types. If the check throws, nothing is recorded.
      */
     public void beforeWrite(StoredPlace place) {
         Started now = started;
@@ -168,8 +168,8 @@ public final class Builds {
         announce();
         beforeRead(place);
         long revision = history.revision();
-        // Records the types only after catching up. A record cannot be withdrawn, so a node that may not know an
-        // earlier record leaves this to a later write.
+        // Records the types only once this node has the members' history. A record cannot be withdrawn, and might
+        // conflict with one that this node does not know yet. A later write then makes the record.
         if (caughtUp && place.recordedAt != revision) {
             if (history.addTypes(place.definition(), now.since())) {
                 now.driver().wake();
@@ -208,8 +208,8 @@ public final class Builds {
     }
 
     /**
-     * Makes a client wait until the members that it reaches know its definitions. Call this before writing a value: the
-     * client may be gone when a member reads that value and asks who has its fields.
+     * On a client, waits until the reachable members know its definitions. Call this before writing a value, because
+     * the client may be gone when a member reads the value and must find out which build has its fields.
      *
      * @throws NoQuorumException if no member has answered within {@code muster.write.timeout}
      */
@@ -267,7 +267,7 @@ public final class Builds {
         return history.newerNamed(named.name()).or(history::newer);
     }
 
-    /** Like {@link #has}, but also true for a class that a node with the newest build has not used yet. */
+    /** Like {@link #has}, but also true if this node runs the newest build and has not used the required class yet. */
     boolean mayHave(Definition need) {
         return has(need) || (need.isClass() && !has(new Definition(0, need.name(), 0, List.of())) && !outdated());
     }
@@ -306,7 +306,8 @@ public final class Builds {
     public void requireNotNewer(String className) {
         Started now = started;
         if (now != null && !history.has(new Definition(0, className, 0, List.of()))) {
-            // A node of the same build that started later may have been the first to use the class.
+            // Also requires this build to be outdated, because a node of the same build that started later may have
+            // been the first to use the class.
             refuseIfNewer(now, "the class " + Names.shown(className, 100), () -> history.newerNamed(className)
                     .filter(named -> outdated()));
         }
@@ -362,7 +363,7 @@ public final class Builds {
                 .toList();
     }
 
-    /** Exchanges a client's history with one member after the other. */
+    /** On a client, periodically exchanges the history with one member, choosing the members in turn. */
     private Duration pull(Started now) {
         Host host = now.node().host();
         if (history.revision() > 0 && !Waits.left(host, nextPull).isPositive()) {

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What one build knows under a name: a class with its stored members, a workflow with its version, or an entity type
+ * What one build defines under a name: a class with its stored members, a workflow with its version, or an entity type
  * with its methods. A definition also serves as a <em>need</em>: what a node must have to run some waiting work.
  *
  * @param code the hash of the jar that declares it; in a need, 0 means that any jar with the definition will do
@@ -35,7 +35,7 @@ public record Definition(long code, String name, int version, List<String> membe
         return name.startsWith(STORED_TYPES) && members.size() == 1;
     }
 
-    /** Returns the need for the types of a {@link #storedTypes} record, in whichever place. */
+    /** Returns the need for the types of this {@link #storedTypes} record, regardless of its place. */
     Definition asTypesNeed() {
         return new Definition(0, TYPES_NEED + members.hashCode(), 0, List.of());
     }

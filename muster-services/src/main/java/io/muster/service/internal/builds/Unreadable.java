@@ -28,7 +28,7 @@ public final class Unreadable extends ServiceException {
         this.part = part;
     }
 
-    /** Returns the refusal of a place whose values this node would misread. */
+    /** Returns the exception for a place whose stored values this node would misread because a type has changed. */
     static Unreadable retyped(Definition need, String place, String change) {
         return new Unreadable(
                 need,
@@ -53,7 +53,7 @@ public final class Unreadable extends ServiceException {
         return part;
     }
 
-    /** Returns what the work waits for, as a phrase. */
+    /** Returns a phrase for messages that names the build needed to read the value. */
     public String lacking() {
         return lacking;
     }

@@ -64,7 +64,10 @@ public final class WaitingWork {
         return builds;
     }
 
-    /** Starts the builds and the surveys, and registers the metric. A client has no work to pass on. */
+    /**
+     * Starts the exchange of build histories. On a member, also registers the metric and starts to ask the other
+     * members which waiting work they can run.
+     */
     public void start(MusterNode node) {
         builds.start(node);
         Driver driver = new Driver(node.host(), "muster-waiting-work");
@@ -146,7 +149,10 @@ public final class WaitingWork {
         return byPlace;
     }
 
-    /** Returns whether work has waited for some time, and every member has said that it cannot run it. */
+    /**
+     * Returns whether the named work has waited for {@code REPORTED_AFTER}, and no other member can run it, by their
+     * answers.
+     */
     public synchronized boolean stranded(String name) {
         Work work = waiting.get(name);
         Survey survey = work == null ? null : surveys.get(work.need());

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The keys whose names contain the name of a shard group, a queue or an entity type. */
+/** The configuration keys whose names contain the name of a shard group, a queue or an entity type. */
 final class KeyFamilies {
     private static final Pattern GROUP_KEY =
             Pattern.compile("muster\\.shard-group\\.(?!default\\.)[a-z][a-z0-9-]{0,39}\\.(shards|label)");
@@ -20,8 +20,8 @@ final class KeyFamilies {
             Pattern.compile("muster\\.queue\\.[A-Za-z][A-Za-z0-9_-]{0,39}\\.((key[-.])?(concurrency|rate)|capacity)");
 
     /**
-     * Matches the keys of an entity type. It also accepts a dot for a hyphen, as an environment variable gives, and
-     * camel case, as in the annotation.
+     * Matches the keys of an entity type. It also accepts a dot in place of a hyphen, for environment variables, and
+     * the camel case of the annotation's attributes.
      */
     private static final Pattern ENTITY_KEY = Pattern.compile("muster\\.entity\\.([\\p{L}\\p{N}._-]{1,100}\\.)?"
             + "((?i)mailbox|concurrency|max[-.]?idle|max[-.]?deliveries|shard[-.]?group)");
@@ -51,7 +51,8 @@ final class KeyFamilies {
         boolean allTypes = entity.group(1) == null;
         return switch (entity.group(2).toLowerCase(Locale.ROOT).replaceAll("[-.]", "")) {
             case "maxidle" -> keys.duration(name, "0s", "366d");
-            // These two cannot be set for all types at once: that would stop entities from saving, or hide their state.
+            // Concurrency and shard group cannot be set for all types at once. The first would stop entities from
+            // saving, and the second would hide their saved state.
             case "concurrency" -> allTypes ? null : keys.integer(name, 0, LIMIT_MAX);
             case "shardgroup" -> allTypes ? null : keys.text(name);
             default -> keys.integer(name, 1, LIMIT_MAX);

@@ -17,10 +17,10 @@ public sealed interface CoordinationReply {
     /** The lease is open. */
     record Opened(long lease) implements CoordinationReply {}
 
-    /** The node has another lease, which the command must name. */
+    /** The node already has the lease {@code lease}, which an {@code Open} command must name in order to replace it. */
     record Occupied(long lease) implements CoordinationReply {}
 
-    /** The request holds a permit, or waits if the token is 0. */
+    /** The request holds a permit with this fencing token, or is queued if the token is 0. */
     record Claimed(long token) implements CoordinationReply {}
 
     /** No permit is free, and the request does not wait. */

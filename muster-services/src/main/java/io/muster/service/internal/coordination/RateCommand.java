@@ -5,7 +5,7 @@ import io.muster.service.internal.Levels;
 
 /** The commands of rate limiters. */
 public sealed interface RateCommand extends CoordinationCommand {
-    /** Reserves permits at the earliest time that the caller's rate allows, unless that is too far away. */
+    /** Reserves permits at the earliest time that the rate allows, unless that is more than {@code waitMillis} away. */
     @Added(level = Levels.RATES_AND_TASKS)
     record Reserve(String name, int limit, long periodMillis, int permits, long waitMillis) implements RateCommand {}
 

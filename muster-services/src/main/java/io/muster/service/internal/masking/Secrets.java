@@ -12,7 +12,9 @@ public final class Secrets {
     /** The length below which a secret is not masked, because shorter strings match too often by chance. */
     private static final int LENGTH_MIN = 4;
 
-    /** The length from which a matching prefix of a secret is masked, whatever follows it. */
+    /**
+     * A prefix of a secret is masked if it has at least this length, even if the rest of the secret does not follow.
+     */
     private static final int PREFIX_MIN = 16;
 
     private static final String CUT = "...";

@@ -18,17 +18,17 @@ public record Declaration(
         String summary,
         Role role,
         @Nullable String done) {
-    /** The parameters of a start that the occurrences of a stored schedule can have too. */
+    /** The parameters that a start and the occurrences of a stored schedule have in common. */
     static final String OCCURRENCE = "input delay deadline attribute queue queueKey priority";
 
     static final String START = OCCURRENCE + " startAt ifClosed";
     static final String FILTER = "type state attribute since before after limit";
     static final String MESSAGE = "type! key! name! value! valueType idempotencyKey";
 
-    /** The limits of a queue. */
+    /** The parameters that set the limits of a queue. */
     public static final String LIMITS = "concurrency rate keyConcurrency keyRate capacity";
 
-    /** The times of a stored schedule. */
+    /** The parameters that set the times of a stored schedule. */
     public static final String TIMES = "cron every zone start end overlap catchUp";
 
     /** The roles of callers. Each includes the previous ones. */

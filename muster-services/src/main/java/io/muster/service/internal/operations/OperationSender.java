@@ -4,7 +4,9 @@ import java.util.List;
 
 /** Sends requests to the management API. */
 public interface OperationSender {
-    /** The response header in which a node names itself if it reaches no majority of the voters. */
+    /**
+     * The response header that holds the id of the answering node if that node cannot reach a majority of the voters.
+     */
     String MINORITY = "Muster-Minority";
 
     /** Sends a request, and returns the elements of its response. */
@@ -13,6 +15,6 @@ public interface OperationSender {
     /** Sends a request whose answer is one value. */
     <T> T value(Class<T> type, Operation.Call call);
 
-    /** Sends a change. */
+    /** Sends a request that changes something, and ignores the body of its response. */
     void run(Operation.Call call);
 }

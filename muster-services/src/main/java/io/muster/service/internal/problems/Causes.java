@@ -14,7 +14,10 @@ public final class Causes {
     private static final Pattern ATTEMPT = Pattern.compile(" in attempt \\d+");
     private static final Pattern INNER = Pattern.compile("; caused by ((?:\\p{Ll}\\w*\\.)+\\p{Lu}[\\w$]*)(?=[:;]|$)");
 
-    /** Matches the keys that Muster's own messages quote. {@code WORD} would miss a key without a digit. */
+    /**
+     * Matches the keys of executions and entities in Muster's own messages. {@code WORD} would miss a key without a
+     * digit.
+     */
     private static final Pattern KEY = Pattern.compile("'[^']*'|(?<=\\w/)\\S*[^\\s:;,]");
 
     /**
@@ -29,7 +32,10 @@ public final class Causes {
 
     private Causes() {}
 
-    /** Returns the step and the classes of the outermost and the innermost exception, or the reason without figures. */
+    /**
+     * Returns the cause of a failure: the failed step with the classes of the outermost and the innermost exception, or
+     * else the failure's text with its numbers masked.
+     */
     public static String of(String failure) {
         return of(
                 failure,

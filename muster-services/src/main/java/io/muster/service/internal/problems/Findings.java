@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Collects the problems that one node finds. A <em>scope</em> is something that several nodes may see alike, such as a
- * shard. The cluster's list of problems takes each scope from only one node.
+ * Collects the problems that one node finds. A <em>scope</em> is a part of the cluster that several nodes can examine,
+ * such as a shard. The cluster's list of problems takes each scope from only one node.
  */
 public final class Findings {
     /** The most problems of one kind in a scope, and in the list. */
@@ -39,7 +39,10 @@ public final class Findings {
         addIfHeld(scope, () -> Optional.of(problems.get()));
     }
 
-    /** Like {@link #add}, for a shard. The result is empty if this node has no replica. */
+    /**
+     * Like {@link #add}, but adds nothing if {@code problems} returns empty, as for a shard without a replica on this
+     * node.
+     */
     public void addIfHeld(String scope, Supplier<Optional<List<Problem>>> problems) {
         try {
             problems.get().ifPresent(found -> scopes.add(new Scope(scope, Problem.merged(found.stream(), KIND_MAX))));
@@ -53,7 +56,7 @@ public final class Findings {
         add(scope + " on " + node, problems);
     }
 
-    /** Returns a problem for each failure in a sample, and one for the rest of the total. */
+    /** Returns the sampled problems, plus one that counts the unexamined rest of {@code total}, if any. */
     public static List<Problem> sampled(ProblemKind kind, String subject, long total, List<Problem> sample) {
         long rest = total - sample.stream().mapToLong(Problem::count).sum();
         return rest <= 0

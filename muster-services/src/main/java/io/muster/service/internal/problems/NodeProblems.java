@@ -79,7 +79,10 @@ final class NodeProblems {
         return groups;
     }
 
-    /** Returns the other members by id. A remote shard has only the members that were last reported. */
+    /**
+     * Returns the other members by id. Shards without a local replica are skipped, because their members may be
+     * outdated.
+     */
     static SortedMap<String, Member> peers(List<ClusterStatus> groups) {
         SortedMap<String, Member> peers = new TreeMap<>();
         for (ClusterStatus group : groups) {

@@ -27,7 +27,7 @@ public final class PlannedStops {
     private final Map<String, Long> excusedUntil = new ConcurrentHashMap<>();
     private final AtomicBoolean announced = new AtomicBoolean();
 
-    /** Starts to listen for the notices of other members. This node is excused, because it is starting. */
+    /** Starts to listen for the stop notices of other members. This node itself counts as restarting at first. */
     public PlannedStops(MusterNode node) {
         this.node = node;
         excuse(node.id());
@@ -43,8 +43,8 @@ public final class PlannedStops {
     }
 
     /**
-     * Tells the other members, once, that this node stops. One that is not told raises its alerts as usual. A node that
-     * is not ready says nothing, so that a loop of failed starts is not excused for ever.
+     * Tells the other members, once, that this node is stopping on purpose. A member that is not told raises its alerts
+     * as usual. A node that is not ready sends nothing, so that repeated failed starts still raise alerts.
      */
     public void announce() {
         List<ClusterStatus> groups = announced.getAndSet(true) ? List.of() : NodeProblems.groups(node);
@@ -55,7 +55,7 @@ public final class PlannedStops {
         }
     }
 
-    /** Repeats the notice, because the member that has restarted before this one may still be connecting. */
+    /** Sends the stop notice, and repeats it, because a member that has just restarted may still be connecting. */
     private void tell(Set<String> members) {
         byte[] id = node.id().getBytes(StandardCharsets.UTF_8);
         Set<String> untold = new ConcurrentSkipListSet<>(members);

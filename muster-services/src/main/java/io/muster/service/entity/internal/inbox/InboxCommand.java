@@ -33,7 +33,7 @@ public sealed interface InboxCommand {
             this(to, method, arguments, callers, keepReply, null);
         }
 
-        /** Returns this call with another time for its reply and another context. */
+        /** Returns a copy of this call with {@code keep} as its {@code keepReply} and {@code values} as its context. */
         public Call with(long keep, CallContexts.@Nullable Values values) {
             return new Call(to, method, arguments, callers, keep, values);
         }
@@ -44,7 +44,10 @@ public sealed interface InboxCommand {
         }
     }
 
-    /** Stores a call, which is due after a delay and not before a time. The shard draws an id if none is given. */
+    /**
+     * Stores a call, which is due after {@code delay} and not before {@code notBefore}. If {@code id} is empty, the
+     * shard assigns one.
+     */
     record Enqueue(String id, Call call, long delay, long notBefore) implements InboxCommand {
         /** Returns this command with another call. */
         public Enqueue with(Call other) {
@@ -53,14 +56,14 @@ public sealed interface InboxCommand {
     }
 
     /**
-     * Ends a message.
+     * Records the outcome of a message and removes the message.
      *
      * @param id the message
      * @param kind how it has ended
      * @param reply its result or exception
-     * @param state the new state: null for the same, empty for none
-     * @param tells its tells
-     * @param nested the calls that it has waited for, whose replies no further delivery needs; or null
+     * @param state the entity's new saved state; null keeps the old one, and empty deletes it
+     * @param tells the tells that the method has sent
+     * @param nested the calls that the method has made to other entities, whose replies are no longer needed; or null
      */
     record Done(
             String id,
@@ -77,13 +80,13 @@ public sealed interface InboxCommand {
             this(id, kind, reply, state, tells, null);
         }
 
-        /** Returns this command with nested calls. */
+        /** Returns a copy of this command that also drops the replies to the given nested calls. */
         public Done withNested(List<String> calls) {
             return new Done(id, kind, reply, state, tells, new Forget(calls));
         }
     }
 
-    /** Drops the replies to calls whose caller has finished, also those that are yet to come. */
+    /** Drops the replies to calls whose caller has finished. A call that is still open will store no reply. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Forget(List<String> ids) implements InboxCommand {}
 
@@ -97,6 +100,6 @@ public sealed interface InboxCommand {
     /** Puts a dead letter back into its inbox. */
     record Requeue(String id) implements InboxCommand {}
 
-    /** Removes a message if it is in a state, or in any state if that is null. */
+    /** Removes a message if its state is {@code onlyIf}, or in any state if {@code onlyIf} is null. */
     record Drop(String id, StoredMessage.@Nullable State onlyIf) implements InboxCommand {}
 }

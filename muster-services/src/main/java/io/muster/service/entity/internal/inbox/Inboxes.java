@@ -36,7 +36,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     /** The estimated bytes of a message beside its arguments, with its index entries and its timer. */
     public static final int MESSAGE_BYTES = 600;
 
-    /** The reply to a deletion of a state that a running call could save again. */
+    /** The reply that refuses to delete a saved state, because a running call could save it again. */
     public static final Receipt BUSY = new Receipt("", -1);
 
     private static final long POSITIONS_PER_MILLI = 1024;
@@ -58,7 +58,9 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     /** The reply to a command: the id and position of a new message, or position 0 if nothing has changed. */
     public record Receipt(String id, long position) {}
 
-    /** The notice for the worker that an operator has deleted a state, which an instance may have in its fields. */
+    /**
+     * Tells the worker that an operator has deleted a saved state, of which the entity's objects may still hold a copy.
+     */
     public record StateDeleted(Address of) {}
 
     /**
@@ -66,10 +68,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
      *
      * @param id its id
      * @param call the call
-     * @param state its state
+     * @param state its delivery state
      * @param position its place in the inbox, unique in the shard
-     * @param token the shard's token when it entered its state
-     * @param since the log time at which it did
+     * @param token the fencing token of the shard's leader when the message was queued; 0 unless it is queued
+     * @param since the log time at which it entered its state
      * @param failures the number of failed deliveries
      * @param failure the last failure
      */
@@ -375,7 +377,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return List.copyOf(inboxes.keySet());
     }
 
-    /** Returns the saved state of an entity, or no bytes. */
+    /** Returns the saved state of an entity, or empty bytes if it has none. */
     public Bytes state(Address address) {
         return states.of(address);
     }
@@ -395,7 +397,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return replies.find(id);
     }
 
-    /** Returns whether this replica has applied the command that a receipt answers. */
+    /** Returns whether this replica has applied the command that produced {@code receipt}. */
     public boolean includes(Receipt receipt) {
         return lastPosition.value() >= receipt.position();
     }
@@ -405,7 +407,9 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         return ids(state).size();
     }
 
-    /** Returns the matching messages in a state that follow an id. */
+    /**
+     * Returns up to {@code limit} messages in {@code state} that pass the filter and whose ids follow {@code after}.
+     */
     public List<Message> list(StoredMessage.State state, String after, Predicate<Message> filter, int limit) {
         return ids(state).tailSet(after, false).stream()
                 .map(messages::require)

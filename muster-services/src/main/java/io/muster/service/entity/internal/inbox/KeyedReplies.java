@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies that last for the window of an idempotency key. A shard may have hundreds of thousands, so they are
- * packed into pages by id. A page is replaced and never changed, so a snapshot can share it. This class is not
- * thread-safe.
+ * The replies to calls with an idempotency key, which are kept for the idempotency window. A shard may have hundreds of
+ * thousands, so they are packed into pages by message id. A page is replaced and never changed, so a snapshot can share
+ * it. This class is not thread-safe.
  */
 final class KeyedReplies {
     private static final int PAGE_BYTES = 1024;

@@ -6,7 +6,10 @@ import io.muster.service.sharding.internal.PartTables;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated replies to persisted calls. One timer sweeps them all, so that a reply costs no entry of its own. */
+/**
+ * The replicated replies to persisted calls. One timer removes all expired replies, so a reply needs no timer of its
+ * own.
+ */
 public final class Replies {
     /** How long the reply to a call without a key is kept, in milliseconds. */
     public static final long BRIEFLY = 60_000;
@@ -41,7 +44,10 @@ public final class Replies {
         DROPPED
     }
 
-    /** An encoded result or exception. */
+    /**
+     * An encoded result or exception, kept until the log time {@code until}. It is {@code brief} if its call had no
+     * idempotency key.
+     */
     public record Reply(Kind kind, Bytes body, long until, boolean brief) {}
 
     Replies(PartTables tables) {

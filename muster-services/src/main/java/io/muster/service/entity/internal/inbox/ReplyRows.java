@@ -18,15 +18,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies of one shard, by id and in the order of their expiry. They are stored and digested like a table.
+ * The replies of one shard, by message id and in the order of their expiry. They are stored and digested like a table.
  *
- * <p>Each call without a key adds a brief reply and displaces the oldest. Those replies are few and expire in almost
- * the order in which they arrive, so a queue holds them instead of a tree.
+ * <p>A reply is <em>keyed</em> if its call had an idempotency key, and otherwise <em>brief</em>. Brief replies are few,
+ * because a new one displaces the oldest. They expire in almost the order in which they arrive, so a queue holds them
+ * instead of a tree.
  */
 final class ReplyRows extends Rows {
     private static final int ROW_BYTES = 250;
 
-    /** The estimated bytes of a reply to a call with a key, from command level 5, at which every member packs them. */
+    /** The estimated size of a keyed reply from command level 5 on, when every member stores these replies packed. */
     private static final int PACKED_ROW_BYTES = 56;
 
     private final TypeCodec<String> ids = ServiceCodecs.of(String.class);
@@ -110,7 +111,7 @@ final class ReplyRows extends Rows {
         }
     }
 
-    /** Removes the oldest brief reply if there are more than a number. */
+    /** Removes the oldest brief reply if there are more than {@code max}. */
     void limitBrief(int max) {
         if (briefOrder.size() > max) {
             Row row = briefOrder.removeFirst();

@@ -23,7 +23,9 @@ public final class SavedStates {
     private static final long UNCHANGED_MILLIS = 10_000;
 
     private final Table<Address, Bytes> states;
-    /** The log time until which a method counts as freeing no space. */
+    /**
+     * For each method that has freed no space in the full shard, the log time until which it is assumed to free none.
+     */
     private final Table<Method, Long> barred;
 
     /** A method of an entity type. */
@@ -38,7 +40,7 @@ public final class SavedStates {
         barred = tables.table("barred", Method.class, Long.class, (method, until) -> 0);
     }
 
-    /** Returns the state of an entity, or no bytes. */
+    /** Returns the saved state of an entity, or empty bytes if it has none. */
     public Bytes of(Address address) {
         return Objects.requireNonNullElse(states.find(address), Bytes.EMPTY);
     }
@@ -69,7 +71,7 @@ public final class SavedStates {
         }
     }
 
-    /** Forgets what the methods have done in a full shard, once it has room again. */
+    /** Forgets which methods have freed no space, once the shard is no longer full. */
     void tick(PartContext<?> context) {
         if (context.level() >= Levels.EVICTION && barred.size() > 0 && !context.full()) {
             unbar();
