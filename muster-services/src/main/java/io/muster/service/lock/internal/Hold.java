@@ -15,7 +15,7 @@ public final class Hold implements Held {
     private final NodeLease lease;
     private final long request;
     private final String name;
-    /** Completes with the token, or with 0 if the claim ends first. */
+    /** Completes with the fencing token when the lock is granted, or with 0 if the claim ends before that. */
     private final CompletableFuture<Long> granted = new CompletableFuture<>();
     /** Completes with true for a loss and false for a release. Only Muster's own non-blocking code depends on it. */
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
@@ -33,7 +33,7 @@ public final class Hold implements Held {
         return request;
     }
 
-    /** Returns the stored name of the lock. */
+    /** Returns the stored name of the lock, which starts with the prefix of its namespace. */
     public String name() {
         return name;
     }

@@ -69,7 +69,7 @@ final class LeaseKeeper {
         }
     }
 
-    /** Notes that a claim waits. A client gets no notice of its grant, so it asks for it. */
+    /** Reports that a claim has been queued. A client gets no notice of the grant, so it starts to query for it. */
     void expectGrant() {
         if (group.onClient()) {
             grants.wake();

@@ -34,13 +34,19 @@ final class LockQueries {
 
     record Statuses(List<LockStatus> all) {}
 
-    /** The holders and waiters of one name, and the number of names in use. {@code waiters} is -1 without a claim. */
+    /**
+     * The numbers of holders and waiters of one lock, and the number of all locks in use. {@code waiters} is -1 if the
+     * lock has no claim.
+     */
     record Load(int holders, int waiters, int names) {}
 
-    /** Asks for the claims of a lease, provided that one has a token above {@code token}. With -1, any claim counts. */
+    /**
+     * Asks for the claims of a lease. The answer is null unless one has a fencing token above {@code token}; with -1,
+     * any claim counts.
+     */
     record Since(long lease, long token) {}
 
-    /** The token of each claim by request, 0 for one that waits. */
+    /** The fencing token of each claim of a lease, by request number; 0 for a claim that waits. */
     record Claims(Map<Long, Long> tokens) {}
 
     LockQueries(ServiceGroup<?, ?> group, LockTable table) {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Carries a request for a permit to its grant, through lost messages, new leaders and lapsed leases. */
+/** Acquires locks and semaphore permits, and retries after a lost message, a new leader or a lapsed lease. */
 final class LockRequests {
     static final int NAMES_MAX = 100_000;
     static final int WAITERS_MAX = 10_000;

@@ -70,7 +70,7 @@ public final class LockService implements Locks {
         this.requests = new LockRequests(group, queries, keeper);
         this.limiters = new RateLimiters(group);
         this.expirer = Driver.dedicated(host, "muster-lease-expiry");
-        // The keeper compares the whole state at each renewal, so a gap in the notices needs no action.
+        // Lost notices need no action: at each renewal, the keeper compares its claims with the replicated ones.
         Consumer<Object> onNotice = notice -> {
             keeper.onNotice(notice);
             queries.onNotice(notice);
@@ -206,7 +206,7 @@ public final class LockService implements Locks {
     private AutoCloseable campaign(String name, BiConsumer<Held, BooleanSupplier> onElected, boolean withGrace) {
         WorkflowThread.forbid("an election");
         return start(stored(name), tenure -> {
-            // The callback has no other way to learn that the campaign is closing.
+            // On cancellation, report the lock as lost: the callback cannot otherwise learn that it must end.
             tenure.onCancel(() -> tenure.giveUp(withGrace && stopping));
             onElected.accept(tenure.hold(), tenure::interruptedFromOutside);
             while (!tenure.cancelled()) {

@@ -230,7 +230,7 @@ public final class LockTable {
         return requests == null ? Set.of() : requests;
     }
 
-    /** Returns the token of each claim of a lease by request, 0 for one that waits. */
+    /** Returns the fencing token of each claim of a lease, by request number; 0 for a claim that waits. */
     Map<Long, Long> claimsOf(long lease) {
         Map<Long, Long> found = new LinkedHashMap<>();
         requestsOf(lease)

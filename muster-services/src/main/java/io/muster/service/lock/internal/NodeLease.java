@@ -63,7 +63,7 @@ final class NodeLease {
         return holds.get(request);
     }
 
-    /** Removes a claim, and returns whether this call did. */
+    /** Removes a claim, and returns whether it was still present. */
     synchronized boolean remove(long request) {
         return holds.remove(request) != null;
     }

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 
-/** Implements the {@link RateLimiter}s of one node. A caller writes one entry, however long it waits. */
+/**
+ * Implements the {@link RateLimiter}s of one node. A caller reserves its permits with one log entry, and then sleeps
+ * until they are free.
+ */
 final class RateLimiters {
     private static final int REFUSALS_MAX = 10_000;
     private static final Duration WAIT_MAX = Duration.ofDays(3650);
@@ -35,10 +38,13 @@ final class RateLimiters {
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final Host host;
 
-    /** The monotonic time before which a refused request cannot succeed, so that a repetition needs no write. */
+    /**
+     * For each refused request, the monotonic time before which it cannot succeed. Until then, a repetition is refused
+     * without a write.
+     */
     private final Map<Demand, Long> refusals = new ConcurrentHashMap<>();
 
-    /** The monotonic time before which the members are not asked again whether they support several periods. */
+    /** The monotonic time before which this node sends no {@code AddPeriod} command, because one was refused. */
     private volatile long askAgainAt;
 
     private record Demand(String name, Rate rate, int permits) {}
@@ -88,7 +94,10 @@ final class RateLimiters {
         }
     }
 
-    /** Returns the time until the reserved permits are free, or empty if that would exceed the wait. */
+    /**
+     * Reserves permits, and returns the time until they are free. If that would exceed {@code wait}, it reserves
+     * nothing and returns empty.
+     */
     private Optional<Duration> reserve(Demand demand, Duration wait) {
         WorkflowThread.forbid("a rate limiter");
         Rate rate = demand.rate();
@@ -146,7 +155,10 @@ final class RateLimiters {
         }
     }
 
-    /** Reserves with the period in use, and with the most permits that cannot exceed the caller's own rate. */
+    /**
+     * Reserves with a period that the limiter already has, in place of the caller's. It scales the limit so that the
+     * caller's own rate cannot be exceeded.
+     */
     private CoordinationReply reserveWithPeriod(CoordinationReply.OtherPeriod inUse, RateCommand.Reserve command) {
         int limit = (int) (command.limit() / Math.ceilDiv(command.periodMillis(), inUse.periodMillis()));
         return limit < command.permits()
@@ -157,7 +169,7 @@ final class RateLimiters {
 
     private void requireLevel2() {
         if (group.level() < Levels.RATES_AND_TASKS) {
-            // The first write of a node raises the level if it can, and the read lets this replica catch up.
+            // A node's first write raises the command level if it can. currentLevel() then lets this replica catch up.
             group.call(new TaskCommand.Tick());
             if (group.currentLevel() < Levels.RATES_AND_TASKS) {
                 throw new ServiceException(

@@ -65,12 +65,12 @@ public final class RateTable {
             return batches.getLast().time();
         }
 
-        /** Returns the time at which the window is removed. The permits of other periods do not keep it. */
+        /** Returns the time at which the window is removed. Permits reserved with other periods do not delay it. */
         long end() {
             return last() - unusedFor + period;
         }
 
-        /** Returns this window with permits that were reserved with another period. */
+        /** Returns a copy of this window that also counts permits that were reserved with another period. */
         Window counting(int permits, long now) {
             long time = Math.max(now, last());
             ArrayDeque<Batch> next = new ArrayDeque<>(batches);

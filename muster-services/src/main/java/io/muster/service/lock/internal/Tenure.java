@@ -19,7 +19,7 @@ public final class Tenure {
         this.hold = hold;
     }
 
-    /** Returns the hold. */
+    /** Returns the campaign's claim on the lock, which has the fencing token. */
     public Hold hold() {
         return hold;
     }

@@ -64,7 +64,7 @@ final class Access implements ProblemSource {
     /** What a token allows, until when, and on which nodes; an empty list means all. */
     record Grant(String name, Level level, Instant expiry, List<String> nodes) {}
 
-    /** Each level includes the previous ones. */
+    /** The access level of a caller. Each level includes the rights of the previous ones. */
     enum Level {
         NONE,
         MONITOR,

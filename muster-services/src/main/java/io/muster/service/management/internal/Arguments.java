@@ -122,7 +122,7 @@ final class Arguments {
         values.merge(ATTRIBUTE, Names.shown(pair, 320), (earlier, next) -> Names.shown(earlier + " " + next, 1000));
     }
 
-    /** Returns a value of the application as JSON, or the empty string if it is absent. */
+    /** Returns the parameter {@code input} or {@code value} as JSON text, or the empty string if it is absent. */
     String json(String name) {
         return documents.getOrDefault(name, "");
     }
@@ -132,7 +132,8 @@ final class Arguments {
     }
 
     /**
-     * Returns the new value of a setting: {@code present} if the parameter is absent, and empty if it is {@code none}.
+     * Returns the value of a setting after this request: {@code present} if the parameter is absent, empty if it is
+     * {@code none}, and otherwise the result of {@code read}.
      */
     <T> Optional<T> changed(String name, @Nullable T present, Function<String, Optional<T>> read) {
         if (text(name).isEmpty()) {
@@ -159,7 +160,7 @@ final class Arguments {
         }
     }
 
-    /** Returns the empty string for an absent parameter. */
+    /** Returns the value of a parameter, or the empty string if it is absent. */
     String text(String name) {
         return values.getOrDefault(name, "");
     }
@@ -197,7 +198,7 @@ final class Arguments {
                         .orElseThrow(() -> invalid(name, "one of " + EnumSet.allOf(type))));
     }
 
-    /** Returns the options of a start. Those that the route does not take have their defaults. */
+    /** Returns the options for starting a workflow or job. An option that was not given has its default. */
     StartOptions startOptions() {
         StartOptions options = StartOptions.DEFAULT
                 .withDelay(duration("delay").orElse(Duration.ZERO))

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that show the data of beans: their fields, pages of entries, single keys and exports. */
 public final class BeanRoutes {
-    /** A page whose keys and values are part of the response's JSON. {@code next} is 0 after the last page. */
+    /**
+     * A page of the entries of a bean's field. Keys and values are nested JSON, not strings. {@code next} is the offset
+     * of the next page, or 0 after the last.
+     */
     public record EntryPage(long appliedIndex, int size, int next, List<FieldEntry> entries) {}
 
     /** An entry of an {@code EntryPage}. */
@@ -149,7 +152,7 @@ public final class BeanRoutes {
     }
 
     private EntryPage find(Arguments in) {
-        // The empty string is a valid key.
+        // Test for presence, not for emptiness, because the empty string is a valid key.
         if (!in.values.containsKey("key")) {
             throw new Rejection(400, "the parameter 'key' is missing: add it to the query");
         }

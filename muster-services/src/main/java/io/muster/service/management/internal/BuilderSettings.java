@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Lists the settings of a configuration without known sources: those that it still holds by property name, and the
- * identity and timing of the node.
+ * Lists the settings of a configuration whose sources are not known, such as one from the builder. The list has the
+ * settings that are still held by property name, and the identity and timing of the node.
  */
 final class BuilderSettings {
     private BuilderSettings() {}

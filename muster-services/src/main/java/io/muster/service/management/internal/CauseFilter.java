@@ -41,7 +41,7 @@ record CauseFilter(String cause) {
         return cause.isEmpty() || Causes.of(failure).equals(cause);
     }
 
-    /** Returns a page, which may be short or empty although its cursor continues the search. */
+    /** Returns a page of the executions that have the cause. It may be short or empty although more follow. */
     WorkflowPage search(Services services, WorkflowSearch search) {
         Workflows workflows = services.workflows();
         if (cause.isEmpty()) {
@@ -60,7 +60,7 @@ record CauseFilter(String cause) {
                 : new WorkflowPage(found, cursor);
     }
 
-    /** Returns the page of dead letters that {@code after} and {@code limit} select. */
+    /** Returns a page of the dead letters that have the cause, as {@code after} and {@code limit} select it. */
     <T> List<T> letters(
             Arguments in,
             BiFunction<String, Integer, List<T>> list,

@@ -57,7 +57,7 @@ final class EventLog {
         changed = new CompletableFuture<>();
     }
 
-    /** Returns the events after an id, beginning with a gap if some are lost. */
+    /** Returns the events after the one with the given id. If some are lost, the list begins with a gap event. */
     synchronized List<ManagementEvent> after(String id) {
         if (!id.matches("(\\d{1,18}-\\d{1,18})?")) {
             throw new Rejection(
@@ -119,7 +119,8 @@ final class EventLog {
             CompletableFuture<Boolean> next = changed();
             for (ManagementEvent event : after(last)) {
                 last = event.id();
-                // An id without data advances the reader, who would otherwise be told of a gap when it reconnects.
+                // Send the id even of an event that is filtered out, or the reader would be told of a gap when it
+                // reconnects.
                 text.append("id: ")
                         .append(last)
                         .append(filter.test(event) ? "\ndata: " + Json.write(event) : "")

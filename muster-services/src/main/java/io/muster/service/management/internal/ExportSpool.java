@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the part of an export that is written while the bean's writes wait, so that they never wait for the client.
- * The beginning is in memory, and the rest in a temporary file that only its owner can read.
+ * Buffers the part of an export that is produced while the bean's writes are blocked, so that they never wait for the
+ * HTTP client. The beginning is in memory, and the rest in a temporary file that only its owner can read.
  */
 final class ExportSpool extends OutputStream {
     static final int MEMORY_BYTES = 4 << 20;

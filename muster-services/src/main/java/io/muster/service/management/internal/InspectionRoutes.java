@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes that show this node's log, state, metrics and health. */
 public final class InspectionRoutes {
-    /** An {@link Administration.LogPage} whose content is part of the response's JSON. */
+    /** An {@link Administration.LogPage} with the content of each entry as nested JSON, not as a string. */
     public record LogPage(long firstIndex, long lastIndex, long commitIndex, List<LogEntry> entries) {}
 
     /** An entry of a {@code LogPage}. */
@@ -24,7 +24,7 @@ public final class InspectionRoutes {
             int bytes,
             @Nullable Object content) {}
 
-    /** An {@link Administration.StateExcerpt} whose state is part of the response's JSON. */
+    /** An {@link Administration.StateExcerpt} with the state as nested JSON, not as a string. */
     public record StateExcerpt(long appliedIndex, @Nullable Object state) {}
 
     /** The digest of a whole replica, in hexadecimal. */

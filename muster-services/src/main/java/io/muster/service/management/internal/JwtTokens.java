@@ -68,7 +68,7 @@ record JwtTokens(JwtVerifier verifier, String rolesClaim) {
         if (List.of().equals(verified.claims().get("muster_nodes"))) {
             throw new Rejection(401, "the token is valid on no node: name some in its claim, or leave the claim out");
         }
-        // OAuth has all scopes in one text.
+        // An OAuth scope claim is one string of space-separated scopes, so it must be split.
         List<String> roles = claim(verified, rolesClaim);
         List<String> granted = rolesClaim.matches("scope|scp")
                 ? List.of(String.join(" ", roles).split(" ", -1))

@@ -89,7 +89,7 @@ public final class ManagementApi {
         this(services, settings(services.node().config(), configured));
     }
 
-    /** Like the other constructor, for a node whose configuration has no known sources. */
+    /** Starts to record a node's events. Use it if the sources of the node's configuration are not known. */
     public ManagementApi(Services services) {
         this(services, BuilderSettings.of(services.node().config()));
     }

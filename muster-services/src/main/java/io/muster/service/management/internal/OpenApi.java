@@ -150,7 +150,7 @@ final class OpenApi {
                                 : schema);
             }
             if (raw == NodeInfo.class) {
-                // The route adds this figure, which the record derives.
+                // The route adds this property to the response. It is a method of NodeInfo, not a record component.
                 properties.put("failuresTolerated", schema(int.class));
             }
             schemas.put(raw.getSimpleName(), object("type", "object", "properties", properties));

@@ -58,7 +58,10 @@ record QueueRoutes(Supplier<Services> services) {
         return shown(queues().status(in.text("name")));
     }
 
-    /** Returns the current limits. An unknown queue needs {@code create}, so that a misspelled name declares none. */
+    /**
+     * Returns the current limits of the queue. An unknown queue is refused unless the flag {@code create} is set, so
+     * that a misspelled name creates no queue.
+     */
     private QueueLimits present(Arguments in) {
         try {
             return queues().status(in.text("name")).limits().orElse(QueueLimits.NONE);

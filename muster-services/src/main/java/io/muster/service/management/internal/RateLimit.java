@@ -2,7 +2,7 @@ package io.muster.service.management.internal;
 
 import java.util.function.LongSupplier;
 
-/** A token bucket that holds one minute's allowance. Thread-safe. */
+/** A token bucket that refills at {@code perMinute} tokens a minute, and holds at most that many. Thread-safe. */
 final class RateLimit {
     private final LongSupplier nanoTime;
     private final long perMinute;

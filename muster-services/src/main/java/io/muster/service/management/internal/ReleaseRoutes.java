@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The routes that show the releases of the application, and end the wait of a switch. */
+/** The routes that show the releases of the application, and let an operator complete a switch that waits. */
 final class ReleaseRoutes {
     private final MusterNode node;
     private final PeerViews peers;

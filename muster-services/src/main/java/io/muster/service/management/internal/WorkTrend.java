@@ -27,7 +27,7 @@ public final class WorkTrend {
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private long nextSample;
 
-    /** The work at one time, and the clients that were connected to this member. */
+    /** The counts of executions and entity calls at one time, and the number of clients connected to this member. */
     public record Sample(Instant time, WorkCounts counts, long clients) {}
 
     WorkTrend(Services services) {

@@ -122,7 +122,7 @@ record WorkflowRoutes(Supplier<Services> services) {
     private List<WorkflowViews.Step> history(Arguments in) {
         List<WorkflowDetails.Step> steps = details(in).steps();
         if (steps.isEmpty()) {
-            // history() throws if the steps were evicted.
+            // Call history() only for its exception: it throws if the steps are missing because they were evicted.
             var unused = execution(in).history();
         }
         return steps.stream().map(new WorkflowViews(in.caller)::step).toList();

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Executions and steps as the API shows them. Values are members of the JSON, and only administrators get them. */
+/**
+ * Executions and steps as the API shows them. Application values, such as inputs and results, are nested JSON, and only
+ * administrators get them.
+ */
 public final class WorkflowViews {
     private final boolean values;
 

@@ -6,7 +6,8 @@ import io.muster.service.work.internal.WorkflowModule;
 import java.util.function.Supplier;
 
 /**
- * The services that rows address. Each supplier throws {@link io.muster.ServiceException} if its service is off.
+ * The services to which the outbox delivers its rows. Each supplier throws {@link io.muster.ServiceException} if its
+ * service is off.
  *
  * @param workflows gives the workflows and jobs
  * @param entities gives the entities

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the outbox's own statements, each on a connection that it holds only meanwhile. This class is thread-safe. */
+/** Runs the outbox's own SQL statements, and takes a connection only for the duration of each. Thread-safe. */
 final class Connections {
     private static final String TABLE = "muster_outbox";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -179,7 +179,8 @@ final class Connections {
     }
 
     /**
-     * Restores a connection's settings. It only logs a failure, which would hide the error that broke the connection.
+     * Restores a connection's settings. A failure is only logged, because throwing it would hide the error that broke
+     * the connection.
      */
     private static void restore(Connection connection, boolean autoCommit, int timeout) {
         try {

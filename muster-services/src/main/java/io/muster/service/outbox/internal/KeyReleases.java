@@ -50,7 +50,10 @@ final class KeyReleases {
         this.batchSize = Math.clamp(node.config().limits().commandSize() / KEY_BYTES - 1, 1, BATCH_MAX);
     }
 
-    /** Notes a start that this node has delivered and deleted, while no other attempt was in doubt. */
+    /**
+     * Schedules the release of the idempotency key of a delivered start, if the key may be released early. The caller
+     * has deleted the row while no other attempt was in doubt.
+     */
     synchronized void add(Row row, Starts.Created execution) {
         if (row.keyNumber() == 0
                 && execution.refusesRepetitionFor().compareTo(window) >= 0
@@ -73,7 +76,7 @@ final class KeyReleases {
         return shards.get().deletions().isUnguarded(shard, type, start.key(), row.idempotencyKey());
     }
 
-    /** Removes a batch of the keys that are due, and returns the time until the next call. */
+    /** Releases a batch of the idempotency keys that are due, and returns the time until the next call. */
     Duration flush() {
         List<Pending> due = takeDue();
         Map<ShardId, List<String>> byShard = new TreeMap<>();

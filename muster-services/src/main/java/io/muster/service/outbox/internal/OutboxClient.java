@@ -44,7 +44,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
 
     /** The rows of one transaction. */
     private final class Batch {
-        /** Empty until the first insert. */
+        /** The id of the batch, which is empty until the first insert. */
         volatile String id = "";
 
         private final AtomicInteger size = new AtomicInteger();
@@ -149,7 +149,7 @@ public final class OutboxClient extends EncodingWriter implements Outbox {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         transactions.afterCompletion(ended::complete);
         Batch used = Objects.requireNonNullElse(open.putIfAbsent(key, batch), batch);
-        // A timeout ends a transaction on another thread, perhaps before its batch was added.
+        // This runs at once if a timeout has ended the transaction on another thread before its batch was added.
         var unused = ended.thenAccept(committed -> {
             if (open.remove(key, batch) && committed) {
                 workers.submit(batch.id);

@@ -177,7 +177,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         return sample.size() < SAMPLE ? sample : Findings.sampled(kind, "", count, sample);
     }
 
-    /** Reports the latest survey, because the database may not answer. */
+    /** Reports the dead letters of the latest survey. It does not query the database, which may not answer. */
     @Override
     public void findProblems(Findings findings) {
         findings.addIfHeld("outbox", () -> Optional.ofNullable(problems));

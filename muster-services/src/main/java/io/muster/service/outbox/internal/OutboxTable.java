@@ -48,10 +48,10 @@ final class OutboxTable {
     private final String cluster;
     private final Host host;
 
-    /** The oldest row that the relay could send, and why it waits. Health data shows that text. */
+    /** The oldest row that the relay could send. {@code text} says why it waits, and appears in the health data. */
     record Oldest(RowId id, long created, String text) {}
 
-    /** The numbers of all rows and of the dead letters among them. */
+    /** A survey of the table: the number of rows, the number of dead letters among them, and the oldest row. */
     record Survey(long rows, long dead, @Nullable Oldest oldest) {
         static final Survey EMPTY = new Survey(0, 0, null);
     }
@@ -152,7 +152,7 @@ final class OutboxTable {
                 row.keyNumber());
     }
 
-    /** Ends an attempt that has failed for now. */
+    /** Records that an attempt has failed temporarily, and makes the row due again after {@code delay}. */
     void postpone(Row row, Sender.Result result, Duration delay) {
         // MySQL assigns from left to right, so doubt_since must come before the count that it reads.
         String outcome =
@@ -233,7 +233,7 @@ final class OutboxTable {
                 "delete from muster_outbox" + ROW + " and due is null", cluster, id.batch(), id.position());
     }
 
-    /** Returns the first start of a workflow or job in another batch. */
+    /** Returns the first row outside {@code exceptBatch} that starts the given workflow or job. */
     Optional<RowId> firstStart(String target, String exceptBatch) {
         return connections
                 .query(

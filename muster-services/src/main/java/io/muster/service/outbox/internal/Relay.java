@@ -72,7 +72,7 @@ final class Relay {
         return found;
     }
 
-    /** Returns whether all rows of a page are delivered. */
+    /** Delivers the rows of a page in order until one is blocked, and returns whether all were delivered. */
     private boolean relay(List<Row> page, Consumer<String> released) {
         Set<Target> reached = new LinkedHashSet<>();
         boolean all = true;
@@ -84,8 +84,8 @@ final class Relay {
                 all = deliver(row);
             }
         }
-        // Look for successors after the deletions. One that commits later no longer finds the deleted rows and does not
-        // wait, so none is missed.
+        // Look for the next batch of each target only after the deletions. A batch that commits later does not see the
+        // deleted rows and so does not wait, which means that none is missed.
         reached.forEach(
                 target -> order.successor(page.getFirst().id().batch(), target).ifPresent(released));
         return all;
@@ -102,7 +102,7 @@ final class Relay {
         return Waits.max(BACKOFF_MIN, Waits.min(backoff, BACKOFF_MAX));
     }
 
-    /** Returns whether this call has removed the row, and so may go on to the next. */
+    /** Makes one attempt to deliver a row. Returns whether this call has deleted it, so that the next may follow. */
     private boolean deliver(Row row) {
         if (undeleted.contains(row.id())) {
             return delete(row.id());

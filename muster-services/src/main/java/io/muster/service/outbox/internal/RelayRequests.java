@@ -32,7 +32,7 @@ final class RelayRequests {
                 .filter(member -> member.role() != Member.Role.WITNESS && member.state() != Member.State.UNREACHABLE)
                 .toList();
         if (!members.isEmpty()) {
-            // One member for each client, so that its batches mostly arrive in their order.
+            // A client always picks the same member, so that its batches mostly arrive in order.
             String member = members.get(Math.floorMod(node.id().hashCode(), members.size()))
                     .id();
             // Wait for the answer, so that each worker has at most one open request.

@@ -29,13 +29,13 @@ final class Sender {
     enum Verdict {
         DONE,
 
-        /** It had no effect, and a later one can succeed. */
+        /** The attempt had no effect, and a later one can succeed. */
         LATER,
 
-        /** Like {@link #LATER}, but the cluster keeps the refusal under the idempotency key. */
+        /** Like {@link #LATER}, but the next attempt needs a new idempotency key: the cluster keeps the refusal. */
         KEY_SPENT,
 
-        /** It may have had its effect. */
+        /** The attempt may have had its effect. */
         UNKNOWN,
 
         /** Every repetition would fail in the same way. */
@@ -134,7 +134,7 @@ final class Sender {
                         Verdict.LATER,
                         later ? TargetOrder.LATER_START : "the start of its execution is still in the outbox");
             }
-            // The start may have been relayed since the first attempt.
+            // Send again, because the start may have been relayed since the first send.
             send.run();
         }
         return Result.DONE;

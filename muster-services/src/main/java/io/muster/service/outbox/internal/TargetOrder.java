@@ -9,7 +9,10 @@ import java.util.Optional;
  * no cycle. Two kinds of batch hold back no other: one with a dead letter, and one that waits for a later start.
  */
 final class TargetOrder {
-    /** The failure of a signal whose execution a later batch starts. It takes the signal's batch out of the order. */
+    /**
+     * The failure text of a signal whose execution is started by a later batch. A batch with this text holds back no
+     * other.
+     */
     static final String LATER_START = "the start of its execution is in a later transaction of the outbox";
 
     /**
@@ -26,7 +29,7 @@ final class TargetOrder {
         this.cluster = cluster;
     }
 
-    /** Returns a row of an earlier batch that must take effect before a row. */
+    /** Returns a row of an earlier batch that has the same target and must take effect before the given row. */
     Optional<RowId> predecessor(Row row) {
         // The CASE makes the condition depend on both rows. With a condition on "head" alone, PostgreSQL reads the
         // whole table for each row that has a predecessor.

@@ -82,12 +82,12 @@ final class Workers {
         host.start("muster-outbox", this::work);
     }
 
-    /** Returns whether every thread has further work. */
+    /** Returns whether at least as many batches are queued as there can be threads. */
     synchronized boolean busy() {
         return waiting.size() >= THREADS_MAX;
     }
 
-    /** Looks for a batch at growing intervals, because the application does not report its commit. */
+    /** Polls for the rows of a batch at growing intervals, because the application may not report its commit. */
     void watch(String batch) {
         synchronized (this) {
             if (watched.size() >= BATCHES_MAX) {
@@ -154,7 +154,7 @@ final class Workers {
         return null;
     }
 
-    /** Takes no more batches, and waits for those that it has. */
+    /** Refuses new batches, and waits up to {@code grace} for those that are queued or running. */
     void drain(Duration grace) {
         watcher.stop();
         synchronized (this) {

@@ -14,7 +14,7 @@ public record Admission(Claim claim, Scope scope, long order) {
         EXECUTION,
         /** Each attempt at its only activity. */
         JOB,
-        /** An ancestor, if the claim names a queue. */
+        /** An ancestor of the execution. If the claim names no queue, there is no permit. */
         INHERITED
     }
 

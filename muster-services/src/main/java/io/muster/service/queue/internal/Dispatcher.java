@@ -30,7 +30,10 @@ final class Dispatcher {
     /** The rows of {@code QueueState} that count the spent rate credits that have not returned yet. */
     final TreeSet<QueueState.Spent> spent = new TreeSet<>();
 
-    /** The rate credits of the whole queue that are in use: granted, or spent and not returned yet. */
+    /**
+     * The rate credits of the whole queue that are in use: granted, or spent and not returned yet. A rate has one
+     * credit for each start that it allows in a period.
+     */
     long credits;
 
     private @Nullable QueueLimits limits;
@@ -76,7 +79,7 @@ final class Dispatcher {
         return (concurrency == 0 || running < concurrency) && (rate == null || credits < rate.permits());
     }
 
-    /** Sets the limits; without any, no ticket is chosen. */
+    /** Sets the limits of the queue. With null, as for a paused queue, no ticket is chosen. */
     void limit(@Nullable QueueLimits next) {
         limits = next;
         eligible.clear();

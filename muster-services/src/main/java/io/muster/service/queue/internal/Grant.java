@@ -11,7 +11,7 @@ import java.util.List;
  * @param rated whether it counts against a rate, so that its holder must report when it has begun
  */
 public record Grant(TicketId id, boolean rated) {
-    /** Sends grants to the part that has the tickets. It runs in apply. */
+    /** Sends grants to the shard part that holds the tickets. It is called while a command is applied. */
     public interface Sender {
         /** Sends grants to the shard that holds their tickets. {@code context} belongs to the queue's home shard. */
         void send(PartContext<?> context, ShardId target, List<Grant> grants);

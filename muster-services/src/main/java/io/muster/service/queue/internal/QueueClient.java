@@ -46,7 +46,7 @@ public final class QueueClient implements Queues {
 
     record QueueNames(List<String> names) {}
 
-    /** How much more work this node admits without counting again, and until when. */
+    /** How much more work this node admits to a queue without counting the backlog again, and until when. */
     private record Room(AtomicLong left, long until) {}
 
     /** Starts the queues of a node, whose tickets are in the given part. */
@@ -104,7 +104,7 @@ public final class QueueClient implements Queues {
             return;
         }
         int capacity = require(queue).limits().capacity();
-        // Each queue key with waiting work takes space in the queue's home shard.
+        // Also check the size limit of the queue's home shard, where each queue key with waiting work takes space.
         client.checkRoom(home(queue), 0);
         long left = capacity - load(queue).waiting() - more;
         if (left < 0) {

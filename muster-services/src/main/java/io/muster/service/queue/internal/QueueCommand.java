@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands of the queue part of a shard. All need command level 2. */
 public sealed interface QueueCommand {
-    /** Records the limits in the leader's configuration. */
+    /** Stores the limits that the shard's leader or the caller has in its configuration. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Configure(String queue, QueueLimits limits) implements QueueCommand {}
 
@@ -24,8 +24,8 @@ public sealed interface QueueCommand {
     record Delete(String queue) implements QueueCommand {}
 
     /**
-     * Adds a ticket, unless it is known. After a recovery, {@code granted} reports a permit that the queue's home shard
-     * has lost.
+     * Adds a ticket, unless it is known. {@code granted} says that the ticket already has a permit, whose grant the
+     * queue's home shard may have lost in a recovery.
      */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Offer(TicketId id, Claim claim, long order, boolean granted) implements QueueCommand {}

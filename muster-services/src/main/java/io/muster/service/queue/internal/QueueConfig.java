@@ -13,14 +13,14 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The queues that the keys {@code muster.queue.<name>.*} of one node declare. */
+/** The queues that the properties {@code muster.queue.<name>.*} of one node declare. */
 public final class QueueConfig {
     private static final Pattern KEY = Pattern.compile("muster\\.queue\\.([^.]+)\\.(.+)");
 
     private final SortedMap<String, QueueLimits> limits = new TreeMap<>();
 
     /**
-     * Reads the keys.
+     * Reads the queues from the configuration.
      *
      * @throws DeploymentRejectedException if a rate is not valid
      */
@@ -46,7 +46,7 @@ public final class QueueConfig {
         return key.matches(".*\\.(key[-.])?(concurrency|rate|capacity)");
     }
 
-    /** Returns whether a node's configuration has a key of a queue. */
+    /** Returns whether a node's configuration sets any limit of the given queue. */
     public static boolean declares(MusterConfig config, String queue) {
         return config.beans().keySet().stream()
                 .anyMatch(key -> key.startsWith("muster.queue." + queue + ".") && declares(key));

@@ -1,4 +1,4 @@
 package io.muster.service.queue.internal;
 
-/** The work of one key in one queue. */
+/** Identifies the work of one queue key in one queue. */
 record QueueLane(String queue, String key) {}

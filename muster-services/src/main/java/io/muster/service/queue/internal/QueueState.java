@@ -63,14 +63,17 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
 
     enum Phase {
         WAITING,
-        /** It has a permit and a credit, and has not reported its start. */
+        /** The ticket has a permit and a rate credit, and its holder has not reported its start. */
         STARTING,
         RUNNING
     }
 
     record Ticket(Claim claim, long order, Phase phase) {}
 
-    /** Credits that return at a time: those of a key, or with a null key those of the whole queue. */
+    /**
+     * Identifies the spent credits that return at {@code until}: those of one queue key, or of the whole queue if
+     * {@code key} is null.
+     */
     record Spent(String queue, @Nullable String key, long until) implements Comparable<Spent> {
         private static final Comparator<Spent> ORDER = Comparator.comparingLong(Spent::until)
                 .thenComparing(spent -> spent.key() == null ? "" : "=" + spent.key())
@@ -259,7 +262,7 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
 
     private void release(TicketId id, boolean neverBegun, PartContext<QueueCommand> context) {
         if (!neverBegun) {
-            // The holder may have begun without a report.
+            // Spend the credit, because the holder may have begun without reporting it.
             begun(id, context);
         }
         Ticket ticket = tickets.remove(id);

@@ -35,7 +35,7 @@ final class QueueWorker implements PartWorker {
 
     /**
      * Reports the given undeclared queues as stalled. A declared queue needs no report: it stalls only because of the
-     * work that holds its slots, and that work reports its own stall.
+     * work that holds its permits, and that work reports its own stall.
      */
     private synchronized void report(Set<String> queues) {
         Map<String, DueWork> next = new TreeMap<>();

@@ -16,11 +16,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The tickets of one shard's work. The backlog of a queue stays in these tables, spread over all shards.
  *
- * <p>The queue's home shard, which grants the permits, is offered only the best tickets of each lane (one key in one
- * queue). A long backlog therefore neither fills that shard nor delays the messages for another key.
+ * <p>The queue's home shard, which grants the permits, is offered only the first tickets of each lane (one queue key in
+ * one queue). A long backlog therefore neither fills that shard nor delays the messages for another key.
  */
 public final class TicketTable {
-    /** How many tickets of a lane are offered to the home shard at a time. They must last for a round trip to it. */
+    /**
+     * How many tickets of a lane are offered to the home shard at a time. They must be enough to keep it supplied for
+     * one round trip.
+     */
     static final int WINDOW = 64;
 
     private final Table<Step, Ticket> tickets;
@@ -29,7 +32,7 @@ public final class TicketTable {
     private final Map<QueueLane, Waiting> lanes = new HashMap<>();
     private final Map<String, Tally> tallies = new TreeMap<>();
 
-    /** A part that has tickets. */
+    /** A shard part that has a ticket table. */
     public interface Owner {
         /** Returns the tickets. */
         TicketTable tickets();
@@ -96,7 +99,7 @@ public final class TicketTable {
     }
 
     private record Waiting(TreeSet<Place> backlog, TreeSet<Place> offered) {
-        /** Returns whether fewer than {@link #WINDOW} offered tickets are better than a place. */
+        /** Returns whether a ticket may be offered: fewer than {@link #WINDOW} offered ones are ahead of it. */
         boolean admits(Place place) {
             return offered.size() < WINDOW
                     || offered.stream()

@@ -29,7 +29,7 @@ record Backlog(
     /** The most skipped occurrences in one record. It bounds the work; a longer backlog gets several records. */
     private static final int COUNT_MAX = 1_000_000;
 
-    /** Returns the first occurrence that has no record. */
+    /** Returns the first occurrence of a schedule that has been recorded neither as run nor as skipped. */
     static Optional<Instant> first(Schedule schedule, TaskTable.Progress progress) {
         return first(schedule, schedule.nextRun() == NextRun.FROM_END, progress);
     }
@@ -44,12 +44,12 @@ record Backlog(
         return new Backlog(all.count, all.lastSkipped, reason, null);
     }
 
-    /** Returns the times that {@link Schedule#toString} has described; empty if this build cannot read them. */
+    /** Parses the result of {@link Schedule#toString}. Returns empty if this build cannot read it. */
     static Optional<Schedule> parse(String times) {
         try {
             int zone = times.lastIndexOf(' ');
             if (times.startsWith("cron ") && zone > "cron ".length()) {
-                // The first release took a question mark for an asterisk in every field.
+                // Read '?' as '*' in every field, as the first release of Muster did.
                 String expression = times.substring("cron ".length(), zone).replace('?', '*');
                 return Optional.of(Schedule.cron(expression, ZoneId.of(times.substring(zone + 1))));
             }
@@ -59,7 +59,10 @@ record Backlog(
         }
     }
 
-    /** Divides the occurrences from {@code first} to {@code now}. Those until {@code resumed} fell into a pause. */
+    /**
+     * Divides the occurrences from {@code first} to {@code now} into those to skip and the one to run. Those up to
+     * {@code resumed} are skipped, because the schedule was paused.
+     */
     static Backlog of(Schedule schedule, Instant first, Instant now, Instant resumed) {
         Duration limit = schedule.misfire() == Misfire.SKIP
                 ? Waits.min(SKIP_AFTER, schedule.skipIfOlderThan())

@@ -51,7 +51,7 @@ final class Deletions {
             }
         }
 
-        /** Cancels a campaign when the schedule is deleted. */
+        /** Arranges that the campaign is cancelled when the schedule is deleted. */
         @SuppressWarnings("FutureReturnValueIgnored") // the callbacks do not fail
         void guard(Campaign campaign) {
             watches.add(this);
@@ -72,7 +72,7 @@ final class Deletions {
         return new Watch(name);
     }
 
-    /** Compares all registrations with the state soon. It does not block. */
+    /** Requests a background check of all registrations for deleted schedules. It does not block. */
     void check() {
         due.set(true);
         driver.wake();

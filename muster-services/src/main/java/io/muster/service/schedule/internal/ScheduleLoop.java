@@ -47,7 +47,7 @@ final class ScheduleLoop {
     private final Schedule schedule;
     private final boolean fromEnd;
 
-    /** Whether the operator wants to run what may have run before a recovery. */
+    /** Whether the configuration asks to run occurrences that may already have run before a recovery. */
     private final boolean repeatsAfterRecovery;
     /** Whether this node's replica may lack the loop's last command. */
     private boolean behind;
@@ -164,7 +164,7 @@ final class ScheduleLoop {
                         : new TaskCommand.Declare(name, token, schedule.toString()));
     }
 
-    /** Decides about a run that an earlier holder has begun. */
+    /** Repeats a run that an earlier holder of the lock has begun and not ended, or records it as lost or skipped. */
     private void recover(TaskCommand.Run run, View view) throws InterruptedException {
         int firstAttempt = firstAttempt(run.time(), view);
         if (run.attempt() == 0) {
@@ -197,7 +197,7 @@ final class ScheduleLoop {
         if (time >= view.recoveredAt() || repeatsAfterRecovery) {
             execute(new TaskCommand.Run(time, firstAttempt(time, view), true));
         } else if (write(new TaskCommand.Started(name, token, new TaskCommand.Run(time, 0, true)))) {
-            // The next step records attempt 0 as skipped.
+            // The next call of step() finds this run with attempt 0, and records it as skipped.
             logSkipped("the run that was triggered at " + Instant.ofEpochMilli(time));
         }
     }
@@ -214,7 +214,8 @@ final class ScheduleLoop {
         Backlog backlog = Backlog.of(
                 schedule, first, now, Instant.ofEpochMilli(view.control().resumed()));
         boolean recorded = backlog.count() == 0 || skip(first, backlog);
-        // Do not read the clock again, so that a schedule whose period is shorter than a write still runs.
+        // Run the chosen occurrence without reading the clock again. Otherwise a schedule whose period is shorter than
+        // a write would never run.
         if (recorded && backlog.toRun() != null && !tenure.cancelled()) {
             long time = backlog.toRun().toEpochMilli();
             execute(new TaskCommand.Run(time, firstAttempt(time, view), false));
@@ -256,7 +257,8 @@ final class ScheduleLoop {
         if (failure == null) {
             end(run, RunRecord.Outcome.OK, "");
         } else if (tenure.cancelled() && mayRepeat(run)) {
-            // The stop may be the cause, as when the run is told to end or its connection pool is closing.
+            // The cancellation may have caused the failure, as when the run is told to end or its connection pool
+            // closes.
             UserFailures.log(
                     Level.INFO, describe(run) + " failed while ending, and the next holder repeats it", failure);
         } else {

@@ -134,7 +134,7 @@ final class SingletonService implements ClusterSingletons {
         group.call(new TaskCommand.Exited(name, context.token(), failures));
     }
 
-    /** Returns whether the holder of a singleton still waits after its failure. */
+    /** Returns whether a singleton has failed, and the delay before its next start has not passed yet. */
     static boolean backsOff(TaskTable.Exit last, Instant now) {
         return last.failures() > 0
                 && Instant.ofEpochMilli(last.time())

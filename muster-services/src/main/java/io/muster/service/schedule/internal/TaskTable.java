@@ -47,7 +47,7 @@ final class TaskTable {
     /** Local to this replica: the log time of the last command that it has applied. */
     private Instant logTime = Instant.EPOCH;
 
-    /** The last end of a singleton, with its number of failures in a row. */
+    /** When a singleton's task last ended, and how many times in a row it has failed. */
     record Exit(long time, int failures) {}
 
     /**
@@ -337,7 +337,7 @@ final class TaskTable {
         return recordIds(name).stream().map(records::require).toList();
     }
 
-    /** Returns whether a schedule was declared to count from the end of a run; empty if level 1 declared it. */
+    /** Returns whether a schedule counts from the end of a run; empty if it was declared at command level 1. */
     Optional<Boolean> fromEnd(String name) {
         return Optional.ofNullable(fromEnd.find(name));
     }
@@ -347,7 +347,7 @@ final class TaskTable {
         return recoveries.millis();
     }
 
-    /** Returns a time that the log has reached. */
+    /** Returns the log time of the last command that this replica has applied. The log may be further ahead. */
     Instant logTime() {
         return logTime;
     }

@@ -22,7 +22,7 @@ final class AttemptGate {
         this.host = host;
     }
 
-    /** Waits for the turn of some work, and returns the action that ends it. */
+    /** Waits until a piece of work may run, and returns the action that the caller must run when the work ends. */
     Runnable enter(boolean suspect) throws InterruptedException {
         long deadline = Waits.deadline(host, TIMEOUT);
         while (!tryEnter(suspect, !Waits.left(host, deadline).isPositive())) {

@@ -14,7 +14,10 @@ import java.util.UUID;
  * <p>A mark is an idempotency key of the execution's shard, so it is counted and expires like any other.
  */
 public final class DeletionMarks {
-    /** Stores the marks. A shard below {@code Levels.EVICTION} releases no idempotency key, so it needs no marks. */
+    /**
+     * The shards, which store the marks. One below {@code Levels.EVICTION} releases no idempotency key, so it needs no
+     * marks.
+     */
     private final Shards shards;
 
     private volatile boolean enabled;

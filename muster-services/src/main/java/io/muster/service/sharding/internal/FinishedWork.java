@@ -10,6 +10,6 @@ public interface FinishedWork {
      */
     ShardUsage usage(long limit, long used, long now, boolean keepsResults);
 
-    /** Shrinks or removes the row that matters least, during apply. Returns false if none may go. */
+    /** Shrinks or removes the least important row, during apply. Returns false if no row may be evicted. */
     boolean evict(long now, boolean keepsResults);
 }

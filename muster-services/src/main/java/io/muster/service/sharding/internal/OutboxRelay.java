@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class OutboxRelay {
     private static final int BATCH_BYTES_MAX = 256 << 10;
     /**
-     * An upper bound on what a command adds to its letters. It is half the smallest {@code muster.limits.command-size}.
+     * An upper bound on the bytes that a command needs besides its letters. It is half the smallest {@code
+     * muster.limits.command-size}.
      */
     private static final int COMMAND_OVERHEAD = 512;
 
@@ -41,7 +42,7 @@ final class OutboxRelay {
         long received;
         long notBefore;
         int batchBytes;
-        /** The letter that is being sent in pieces, and its bytes up to the end of the latest piece. */
+        /** The number of the letter that is being sent in pieces. {@code sentBytes} is where its next piece begins. */
         long splitLetter;
 
         int sentBytes;
@@ -126,7 +127,8 @@ final class OutboxRelay {
         if (answer.isCompletedExceptionally()) {
             Throwable failure = answer.exceptionNow();
             if (failure instanceof CommandRejectedException) {
-                // The target's leader has a smaller muster.limits.command-size than this node.
+                // Halve the batch size, because the target's leader has a smaller muster.limits.command-size than this
+                // node.
                 route.batchBytes = Math.max(COMMAND_OVERHEAD, route.batchBytes / 2);
             }
             return String.valueOf(failure.getMessage());

@@ -60,7 +60,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     private void awaitReadable(ShardId shard) {
         if (node().config().client()) {
-            // A client that is configured with too many shards would wait for a leader that never comes.
+            // Check the number of shards first: a client with too many would wait for a leader that never comes.
             verify(shard.group());
         }
         shards.awaitReplay(shard, options().timeout());
@@ -89,7 +89,10 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.hasRoom(shard, bytes - shards.maxBytes() / 8, options().timeout());
     }
 
-    /** Returns a command level that a shard has reached. It is exact up to level 2, and 1 if it is not known. */
+    /**
+     * Returns a command level that a shard has reached, or 1 if none is known. A result of 2 or more may be cached, and
+     * so lower than the current level.
+     */
     public int level(ShardId shard) {
         awaitReadable(shard);
         return shards.level(shard, Levels.JOBS_AND_RETRIES);
@@ -130,7 +133,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         }
     }
 
-    /** Writes a command without a token, and waits for its reply. */
+    /** Writes a command as a caller, without a leader's fencing token, and waits for its reply. */
     public R call(ShardId shard, C command, WriteOptions options) {
         return call(shard, command, null, options);
     }
@@ -144,7 +147,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 shards.call(shard, new ShardCommand.Run(part.name(), 0, part.encode(command), context), options));
     }
 
-    /** Writes a command without a token, and does not wait. Callbacks of the future must not block. */
+    /** Writes a command without a fencing token, and does not wait. Callbacks of the future must not block. */
     public CompletableFuture<R> submit(ShardId shard, C command, WriteOptions options) {
         return submit(shard, command, null, options);
     }
@@ -168,12 +171,14 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                 shard, state -> Optional.ofNullable(query.with(argument).apply(state)), Optional.empty());
     }
 
-    /** Answers a query for the nodes that hold no replica of a shard. Call it at the start, on every node. */
+    /**
+     * Registers a query, so that this node answers it for nodes without a replica. Call it at startup on every node.
+     */
     public void serve(ShardQuery<?, ?> query) {
         shards.queries().serve(query);
     }
 
-    /** Runs a query wherever the shard is. From a node without a replica, {@code LOCAL} reads the leader's. */
+    /** Runs a query on a shard, here or on another node. Without a local replica, {@code LOCAL} reads the leader's. */
     public <A, T> @Nullable T read(ShardId shard, Consistency level, ShardQuery<A, T> query, A argument) {
         verify(shard.group());
         awaitReadable(shard);

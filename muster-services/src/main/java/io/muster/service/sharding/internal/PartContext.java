@@ -34,7 +34,10 @@ public interface PartContext<C> {
     /** Returns the {@code muster.idempotency.window} of the shard's latest leader, in milliseconds. */
     long keyWindow();
 
-    /** Returns the context that came beside a caller's command, or null. It is no part of the command's identity. */
+    /**
+     * Returns the call context that was sent with a caller's command, or null. A repetition of the command may have
+     * another context.
+     */
     CallContexts.@Nullable Values callerContext();
 
     /** Returns the shard of a key in this shard's own shard group. */

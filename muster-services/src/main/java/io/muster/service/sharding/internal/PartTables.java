@@ -56,7 +56,7 @@ public final class PartTables {
         return tables.counter(prefix + name);
     }
 
-    /** Declares a set of timers. Their size belongs to the weight of the rows that they are for. */
+    /** Declares a set of timers. They are not weighed, so include their size in the weight of their rows. */
     public <K> Timers<K> timers(String name, Class<K> keyType) {
         return tables.timers(prefix + name, keyType);
     }

@@ -6,8 +6,8 @@ public interface PartWorker {
     void notice(Object notice);
 
     /**
-     * Starts the work that the state calls for and that is not running. It is called at the start, after lost notices,
-     * and every second.
+     * Reads the state, and starts all work that should be running and is not. It is called when the worker starts,
+     * after lost notices, and every second.
      */
     void scan();
 }

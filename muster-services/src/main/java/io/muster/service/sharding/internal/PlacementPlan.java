@@ -46,7 +46,7 @@ final class PlacementPlan {
         }
     }
 
-    /** Gives a shard exactly these replicas. */
+    /** A planned change after which exactly the given nodes hold the replicas of a shard. */
     record Move(Shard shard, NavigableSet<String> nodes) {
         @Override
         public String toString() {
@@ -120,7 +120,10 @@ final class PlacementPlan {
         return among.stream().filter(other -> zone(other).equals(zone(id))).count();
     }
 
-    /** Returns the healthy replicas of a shard, cut or filled to the configured number as far as nodes allow. */
+    /**
+     * Returns the nodes that should hold a shard: those of its healthy replicas, reduced or extended to the configured
+     * number as far as nodes are available.
+     */
     private NavigableSet<String> repaired(Shard shard) {
         NavigableSet<String> chosen = shard.members();
         chosen.removeIf(id -> !keeps(id, shard));
@@ -180,7 +183,7 @@ final class PlacementPlan {
         return repairs().stream()
                 .filter(move -> move.shard().leader() != null
                         && !postponed.test(move.shard().id()))
-                // Spare replicas stay until every member is known to run placement.
+                // Remove spare replicas only when every member is available, and so is known to run with placement.
                 .filter(move -> calm || move.shard().members().size() <= replicas + 1)
                 .filter(move -> calm
                         || !move.shard().learners().isEmpty()
@@ -221,7 +224,7 @@ final class PlacementPlan {
         if (zones < 0 || (zones == 0 && load <= 0)) {
             return 0;
         }
-        // Among equal moves, prefer one that leaves the shard's work running.
+        // Among equal moves, prefer that of a follower's replica, which does not interrupt the shard's work.
         return (zones << 32) + 2 * load + (from.equals(shard.leader()) ? 0 : 1);
     }
 
@@ -248,7 +251,9 @@ final class PlacementPlan {
         return (double) led(from.id()) / from.weight() - (led(to.id()) + 1.0) / to.weight();
     }
 
-    /** Returns what keeps the shards from their places and needs an operator or time, starting with its code. */
+    /**
+     * Describes what blocks the placement until an operator acts or time passes. The text starts with an error code.
+     */
     Optional<String> problem() {
         List<String> disabled = in(NodeShards.State.DISABLED);
         if (!disabled.isEmpty()) {
@@ -260,7 +265,7 @@ final class PlacementPlan {
             long present = shard.voters().stream()
                     .filter(id -> nodes.containsKey(id) && !is(id, NodeShards.State.DEAD))
                     .count();
-            // Before the first report, the replicas of a shard are not known.
+            // A shard seems to have no voters until this node gets the first report of its replicas.
             boolean known =
                     !shard.voters().isEmpty() || !in(NodeShards.State.DEAD).isEmpty();
             if (shard.leader() == null && known && 2 * present <= shard.voters().size()) {

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class PlacementPlanner {
     private static final String TOPIC = "muster.placement.planner";
     private static final Duration ASK = Duration.ofSeconds(1);
-    /** A long move is requested again after this time, from a fresh view. */
+    /** The timeout of one request to move a shard. A longer move is requested again, from a fresh view. */
     private static final Duration MOVE = Duration.ofSeconds(10);
     /** The number of failed requests for a move after which its shard is postponed in favor of the others. */
     private static final int TRIES = 6;
@@ -91,7 +91,10 @@ final class PlacementPlanner {
 
     record Drain(boolean draining) implements Request {}
 
-    /** Asks the leader of a shard to hand over; if that is {@code optional}, only without interrupting work. */
+    /**
+     * Asks the leader of a shard to transfer its leadership. If {@code optional} is true, the leader does so only if
+     * that interrupts no work.
+     */
     record HandOver(
             ShardId shard,
             String to,
@@ -241,8 +244,8 @@ final class PlacementPlanner {
     }
 
     /**
-     * Returns whether a member runs without placement. It probes the topic for the reports of leaders, which a starting
-     * node serves before it has a planner.
+     * Returns whether a member runs without placement. It tests whether the member serves {@code
+     * muster.placement.leaders}, as a node with placement does even before its planner has started.
      */
     private boolean lacksPlacement(String member) {
         CompletableFuture<byte[]> answer = node.requests().send(member, "muster.placement.leaders", new byte[0], ASK);
@@ -393,7 +396,7 @@ final class PlacementPlanner {
         }
     }
 
-    /** Returns whether the leader has given the shard up. */
+    /** Asks a shard's leader to transfer its leadership, and returns whether it no longer leads the shard. */
     private boolean handOver(PlacementPlan.Shard shard, String to, boolean optional) {
         try {
             return !call(Objects.requireNonNull(shard.leader()), new HandOver(shard.id(), to, optional ? true : null))

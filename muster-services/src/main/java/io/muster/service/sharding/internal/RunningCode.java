@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class RunningCode {
     private final Host host;
 
-    /** When each thread began, oldest first. */
+    /** The threads that run user code, with the monotonic time at which each began, oldest first. */
     private final LinkedHashMap<Thread, Long> running = new LinkedHashMap<>();
 
     private @Nullable Pause pause;
@@ -47,7 +47,10 @@ public final class RunningCode {
         return pause;
     }
 
-    /** Reports that this thread has recorded the outcome of its code, or has none. It need not have entered. */
+    /**
+     * Reports that this thread has recorded the outcome of its user code, or has none to record. A call without a
+     * preceding {@code enter} does nothing.
+     */
     public void leave() {
         forget(Thread.currentThread());
     }

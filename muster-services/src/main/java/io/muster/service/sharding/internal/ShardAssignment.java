@@ -13,7 +13,7 @@ final class ShardAssignment {
 
     private ShardAssignment() {}
 
-    /** Gives each node its share of the shards by its positive weight, rounded down or up. */
+    /** Returns the node for each shard. A node's share is proportional to its positive weight, rounded down or up. */
     static Map<ShardId, String> of(List<ShardId> shards, SortedMap<String, Integer> weights) {
         List<Pair> pairs = new ArrayList<>();
         for (ShardId shard : shards) {

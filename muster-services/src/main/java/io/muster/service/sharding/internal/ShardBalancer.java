@@ -26,14 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives away the shards that this node leads and {@link ShardAssignment} assigns to another. With placement, the
- * {@link PlacementPlanner} spreads the leaders, and this class only gives away what this node must not lead.
+ * Transfers the leadership of each shard that this node leads but {@link ShardAssignment} assigns to another node. With
+ * placement, the {@link PlacementPlanner} spreads the leaders, and this class only hands over the shards that this node
+ * must not lead.
  */
 final class ShardBalancer {
     private static final String TOPIC = "muster.shards.offer";
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
 
-    /** How long work that needs another build waits for the running work of its shard, before that is interrupted. */
+    /** How long a hand-over to a node with another build waits for the shard's running work before interrupting it. */
     private static final Duration WAIT_FOR_CODE_MAX = Duration.ofMinutes(5);
 
     private static final Duration ASK = Duration.ofMillis(500);
@@ -48,7 +49,7 @@ final class ShardBalancer {
     private final Map<String, Map<ShardId, String>> owners = new TreeMap<>();
     private final WaitingWork waiting;
 
-    /** The shards that this node has given away for lack of code, with what it lacked. */
+    /** The shards that this node has handed over because its build cannot run their work, with what it lacked. */
     private final Map<String, Definition> declined = new TreeMap<>();
 
     private final Map<ShardId, Long> nextMove = new TreeMap<>();
@@ -177,7 +178,8 @@ final class ShardBalancer {
         if (notBefore != null && Waits.left(node.host(), notBefore).isPositive()) {
             return;
         }
-        // Two builds may each have work that only the other can run, so each gets time for its own.
+        // Delay the next hand-over: two builds may each have work that only the other can run, and each needs time for
+        // its own.
         nextMove.put(id, Waits.deadline(node.host(), AFTER_FAILURE));
         successor(
                         id,
@@ -261,7 +263,7 @@ final class ShardBalancer {
             node.administration()
                     .transfer(runner.id().name(), owner, node.config().timing().electionTimeout());
         } catch (MusterException e) {
-            // Each try interrupts the shard's work, so the next one waits.
+            // Each attempt interrupts the shard's work, so delay the next rebalancing.
             settledAt = Waits.deadline(node.host(), Waits.max(delay, AFTER_FAILURE));
             throw e;
         } finally {

@@ -49,7 +49,7 @@ sealed interface ShardCommand {
     /** Counts an attempt at inherited work, which is work that became ready under an earlier leader. */
     record Attempt(long token, String work) implements ShardCommand {}
 
-    /** Takes back the attempts of a former leader, whose JVM has survived them. */
+    /** Removes the attempts that a former leader has recorded. Its JVM is still running, so they caused no crash. */
     record Withdraw(long token) implements ShardCommand {}
 
     /**
@@ -76,12 +76,12 @@ sealed interface ShardCommand {
     @Added(level = Levels.EVICTION)
     record ReleaseKeys(List<String> keys) implements ShardCommand {}
 
-    /** Removes the letters that a target has received. */
+    /** Removes the letters up to number {@code last} from this shard's outbox, once the target has received them. */
     record Relayed(ShardId target, long last) implements ShardCommand {}
 
     /** Stops the delivery of letters to this shard for a time. */
     record Hold(String id, long millis) implements ShardCommand {}
 
-    /** Ends a hold; the reply is stale if a letter was delivered since it began. */
+    /** Ends a {@code Hold}. The reply is {@code Stale} if a letter was delivered since the hold began. */
     record Release(String id) implements ShardCommand {}
 }

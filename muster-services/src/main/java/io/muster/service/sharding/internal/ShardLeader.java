@@ -69,7 +69,10 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return stalls.track(node().host(), kind, subject);
     }
 
-    /** Reports the stalls in the state while this node leads. The source also gets the log time in milliseconds. */
+    /**
+     * Registers a function that finds stalled work in the part's state, for as long as this node leads. Its second
+     * argument is the log time in milliseconds.
+     */
     public void watchStalls(BiFunction<P, Long, List<Stall>> source) {
         onEnd(stalls.watch(() ->
                 read(state -> source.apply(state, LogClock.now(node().host()).toEpochMilli()))));
@@ -137,7 +140,9 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.start(name, quietly(task, () -> {}), true);
     }
 
-    /** Returns the register of running user code, which a hand-over for balance does not interrupt. */
+    /**
+     * Returns the tracker of running user code. A hand-over that only balances the load does not interrupt that code.
+     */
     public RunningCode code() {
         return tenure.code();
     }

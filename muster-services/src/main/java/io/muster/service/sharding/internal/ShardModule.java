@@ -227,7 +227,9 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         started().planner().vacate();
     }
 
-    /** Returns the work that this node's build cannot run. A shard with such work moves to a node that can. */
+    /**
+     * Returns the tracker of work that this node's build cannot run. A shard with such work moves to a node that can.
+     */
     public WaitingWork waiting() {
         return stalls.waiting();
     }

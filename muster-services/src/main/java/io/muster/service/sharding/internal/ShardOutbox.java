@@ -71,7 +71,7 @@ final class ShardOutbox {
         letters.put(new Slot(target, number), letter);
     }
 
-    /** Returns the number of the first letter for a target after a number, or {@link Long#MAX_VALUE}. */
+    /** Returns the lowest number above {@code after} of a letter for the target, or {@link Long#MAX_VALUE} if none. */
     long next(ShardId target, long after) {
         TreeSet<Long> numbers = waiting.get(target);
         return numbers == null ? Long.MAX_VALUE : Objects.requireNonNullElse(numbers.higher(after), Long.MAX_VALUE);

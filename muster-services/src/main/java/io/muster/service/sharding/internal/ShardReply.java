@@ -4,7 +4,10 @@ import io.muster.service.internal.Bytes;
 
 /** The replies of a shard. */
 sealed interface ShardReply {
-    /** The command took effect. The value is a token, a count or the number of a letter. */
+    /**
+     * The command took effect. The value is the new fencing token for {@code Begin}, the number of attempts for {@code
+     * Attempt}, the number of the last letter received for a relay command, and otherwise 0.
+     */
     record Done(long value) implements ShardReply {}
 
     /** The reply of a part. */

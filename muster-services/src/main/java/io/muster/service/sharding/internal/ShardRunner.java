@@ -72,7 +72,10 @@ final class ShardRunner {
         driver.wake();
     }
 
-    /** Returns whether this node runs the work of the shard. Workers that start later begin with a scan. */
+    /**
+     * Returns whether this node runs the work of the shard. If not, notices for workers can be dropped, because a new
+     * worker begins with a scan.
+     */
     boolean isRunning() {
         return running != null;
     }
@@ -117,11 +120,13 @@ final class ShardRunner {
             withdraw();
             long term = shards.leadingTerm(id);
             if (term != 0 && left) {
-                // The node can win another election while its other work and the application are stopping.
+                // Step down again: this node can win another election while its other work and the application are
+                // stopping.
                 stepDown();
             }
             if (term == 0 || suspended) {
-                // The event of an election can come before the quorum has confirmed the leader.
+                // Look again soon if this node is elected: the event can come before the quorum has confirmed the
+                // leader.
                 return !suspended && shards.node().glance(id.name()).inLeaderRole()
                         ? Duration.ofMillis(10)
                         : Driver.IDLE;
@@ -252,7 +257,7 @@ final class ShardRunner {
         Waits.doneUninterruptibly(host, now.tenure().drain(), grace);
         now.tenure().end();
         if (now.tenure().attempted()) {
-            // The driver also withdraws the attempts, but the node may stop before it does.
+            // Withdraw this leader's attempts now. The driver does so too, but the node may stop before that.
             ShardCommand withdraw = new ShardCommand.Withdraw(now.tenure().token());
             Waits.doneUninterruptibly(host, shards.submit(id, withdraw, shards.options()), Driver.IDLE);
         }

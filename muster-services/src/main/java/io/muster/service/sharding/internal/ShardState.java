@@ -28,8 +28,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     static final int LEVEL = Levels.KEPT_FAILURES;
 
     /**
-     * The shift from a recovery's number to {@code numberFloor}. It leaves room for a billion numbers for each second
-     * between two recoveries.
+     * The bits by which a recovery's number is shifted left to give {@code numberFloor}. That leaves room for a billion
+     * numbers for each second between two recoveries.
      */
     private static final int NUMBER_BITS = 30;
 
@@ -190,7 +190,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return maxBytes.value() > 0 && bytes() >= maxBytes.value();
     }
 
-    /** Evicts finished work until the shard is below its limit. Callers have counted that room as free. */
+    /**
+     * Evicts finished work until the shard is below its limit. When callers check for room, they count evictable bytes
+     * as free.
+     */
     private void makeRoom(long now) {
         boolean more = currentLevel() >= Levels.EVICTION;
         for (int i = 0; finished != null && more && i < EVICTIONS_PER_ENTRY && full(); i++) {
@@ -206,8 +209,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     }
 
     /**
-     * Records a new recovery, and tells the parts. Another shard may remember numbers that this one has issued and
-     * lost, so all numbering continues far above them.
+     * Records a new recovery, and tells the parts. Other shards may remember numbers, such as those of letters, that
+     * this shard has issued and then lost. All numbering therefore continues far above them.
      */
     private void noticeRecovery(ApplyContext entry) {
         if (currentLevel() >= Levels.JOBS_AND_RETRIES && entry.recovery() > recovery.value()) {
@@ -268,7 +271,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
         String[] name = attempt.work().split("/", 2);
         if (currentLevel() >= Levels.EVICTION && mounted(name[0]).logic.hasEnded(name[1])) {
-            // The work has ended since the leader read it, so nothing would ever remove its row.
+            // Record no attempt: the work has ended since the leader read it, so nothing would ever remove the row.
             return new ShardReply.Done(0);
         }
         Attempts before = attempts.find(attempt.work());
@@ -290,7 +293,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         });
     }
 
-    /** Returns how many other leaders began some work without an outcome. */
+    /** Returns how many leaders other than the given one have begun the work and recorded no outcome. */
     int attemptsBefore(String work, long leader) {
         Attempts row = attempts.find(work);
         return row == null
@@ -354,7 +357,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             return encode(logic.apply(command, this));
         }
 
-        /** Replies are immutable, and the commands of a batch often have the same constant as their reply. */
+        /**
+         * Encodes a reply, and reuses the last encoding for the same instance. Replies are immutable, and the commands
+         * of a batch often have the same constant as their reply.
+         */
         @SuppressWarnings("ReferenceEquality") // equals could cost as much as the encoding
         private Bytes encode(R reply) {
             if (lastReply == null || reply != lastReply) {

@@ -6,7 +6,7 @@ import io.muster.service.internal.MemberLevels;
 import io.muster.service.internal.Recoveries;
 import java.time.Duration;
 
-/** Raises the shards that this node leads to its command level, once all members support it. Thread-safe. */
+/** Raises the shards that this node leads to this build's command level, once all members support it. Thread-safe. */
 final class ShardUpgrader {
 
     private final Shards shards;

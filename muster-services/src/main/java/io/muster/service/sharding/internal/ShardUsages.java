@@ -16,7 +16,7 @@ final class ShardUsages {
     private final ShardQuery<Boolean, ShardUsage> query;
     private final Map<ShardId, Known> remote = new ConcurrentHashMap<>();
 
-    /** The usage of a shard on other nodes, and until when callers rely on it. */
+    /** The cached usage of a shard that only other nodes hold, and the monotonic time at which it expires. */
     private record Known(ShardUsage usage, long until) {}
 
     ShardUsages(Shards shards) {
@@ -29,14 +29,14 @@ final class ShardUsages {
         return state.usage(shards.maxBytes(), LogClock.now(shards.node().host()).toEpochMilli());
     }
 
-    /** Returns the usage of this node's replica, which is empty if there is none. */
+    /** Returns the usage of this node's replica of a shard, with 0 bytes used if there is no replica. */
     ShardUsage peek(ShardId id) {
         return shards.peek(id, this::of, ShardUsage.of(shards.maxBytes(), 0));
     }
 
     /** Returns the usage of a shard wherever it is. A local read may be a second old on a node without a replica. */
     ShardUsage read(ShardId id, Consistency level) {
-        // An older leader does not know the query.
+        // Use the local replica, because the leader of a shard below this level may not know the query.
         if (shards.level(id, Levels.EVICTION) < Levels.EVICTION) {
             return peek(id);
         }

@@ -69,7 +69,7 @@ final class Shards {
     private final ShardQuery<Boolean, Long> charged;
     private volatile boolean stopping;
 
-    /** The size of a shard on other nodes, and until when callers rely on it. */
+    /** The cached size of a shard that only other nodes hold, and the monotonic time at which it expires. */
     private record Size(long bytes, long until) {}
 
     private record Replica(
@@ -101,7 +101,7 @@ final class Shards {
         stopping = true;
     }
 
-    /** Returns whether shards may live on some nodes only. */
+    /** Returns whether placement is enabled, so that a shard may have replicas on only some of the nodes. */
     boolean placed() {
         return placed;
     }
@@ -178,7 +178,10 @@ final class Shards {
         return Waits.left(node.host(), deadline).isPositive();
     }
 
-    /** Returns whether a shard has a level. A new cluster reaches it within moments, so the first calls wait. */
+    /**
+     * Returns whether a shard has a command level. This node's first calls wait some seconds for the upgrade, because a
+     * new cluster reaches the level within moments.
+     */
     boolean awaitLevel(ShardId id, int level) {
         while (level(id, level) < level) {
             long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));
@@ -302,7 +305,10 @@ final class Shards {
                 stalls.timersOf(replica(id).group()));
     }
 
-    /** Wakes waiting callers for as long as the node runs, and passes all other notices on. */
+    /**
+     * Subscribes to the notices of a runner's shard for as long as the node runs. The subscriber wakes waiting callers
+     * itself, and passes the notices for workers and the outbox to the runner.
+     */
     void subscribe(ShardRunner runner) {
         Replica replica = replica(runner.id());
         replica.group().subscribe(new ShardNotices(replica.callers(), runner));
@@ -380,7 +386,7 @@ final class Shards {
         }
     }
 
-    /** Waits until a replica can be read after the start of the node, as a write would. */
+    /** Waits until a replica has replayed its log after the node's start and can be read. A write waits likewise. */
     void awaitReplay(ShardId id, Duration limit) {
         if (replayed.contains(id)) {
             return;

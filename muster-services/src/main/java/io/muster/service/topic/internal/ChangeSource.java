@@ -58,7 +58,7 @@ public final class ChangeSource
     private long index;
     private int ordinal;
 
-    /** Wraps a handler. Without feeds it only passes on the events that a snapshot still holds. */
+    /** Wraps a handler. With an empty list of feeds, it records no new events and only keeps those of a snapshot. */
     public ChangeSource(CommandHandler handler, List<Feed> feeds) {
         this.handler = handler;
         this.feeds = List.copyOf(feeds);

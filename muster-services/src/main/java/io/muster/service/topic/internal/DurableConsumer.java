@@ -97,8 +97,8 @@ final class DurableConsumer<T> {
                             newer.lacking());
                     Waits.done(group.host(), lost, Driver.IDLE);
                     if (waiting.ableMembers().containsKey(lockName())) {
-                        // Another member can read the message. This node releases the lock and campaigns again, behind
-                        // the other candidates.
+                        // Another member can read the message, so release the lock and campaign again, behind the other
+                        // candidates.
                         held.close();
                         return;
                     }

@@ -51,7 +51,7 @@ record DurableView<T>(
                 .toList();
     }
 
-    /** Runs a linearizable query on a member, if the topic has this view's type. */
+    /** Runs a linearizable query on this member's replica. It throws if the topic has another message type. */
     <R> R query(Supplier<R> query) {
         return group.read(() -> {
             TopicReply refusal = tables.otherType(name, type.name());

@@ -103,8 +103,8 @@ final class EventRelay {
     /** Sends one batch, and returns whether it was accepted. A failure does not hold up the other topics. */
     private boolean trySend(EventOutbox.Target target, EventPosition relayed) {
         try {
-            // Uses a read of the group, which is refused while a switch of releases may still drop the writes that this
-            // replica has replayed.
+            // Take the events inside a read of the group. The group refuses reads while a switch of releases may still
+            // drop writes that this replica has replayed.
             List<TopicCommand.Event> events =
                     group.read(Consistency.LOCAL, Driver.IDLE, () -> outbox.after(target, relayed));
             return !events.isEmpty() && send(target, events);

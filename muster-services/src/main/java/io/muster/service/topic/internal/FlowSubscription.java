@@ -34,7 +34,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         this.wakeup = new Wakeup(hub.node().host());
     }
 
-    /** Opens a receiver for a subscriber. A failure to open it is signalled, as {@link Flow} requires. */
+    /** Opens a receiver for a subscriber. A failure to open it goes to {@code onError}, as {@link Flow} requires. */
     static <T> void start(
             TransientHub hub, Supplier<TopicReceiver<T>> receivers, Flow.Subscriber<? super T> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** An application's predicate on members. One that throws selects no member, and is logged once. Thread-safe. */
+/**
+ * An application's predicate on members. If it throws, the member is not selected, and only the first failure is logged
+ * as a warning. Thread-safe.
+ */
 final class MemberFilter {
     private final String topic;
     private final Predicate<? super Member> predicate;

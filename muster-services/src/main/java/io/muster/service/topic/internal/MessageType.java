@@ -47,7 +47,10 @@ public record MessageType<T>(
         return new MessageType<>(TypeNames.of(boxed), codec, builds, null);
     }
 
-    /** Returns this type bound to a durable topic. Its use fails if this build would misread that topic. */
+    /**
+     * Returns this type bound to a durable topic. Encoding and decoding with the result fail if this build would
+     * misread the topic's messages.
+     */
     MessageType<T> storedIn(String topic) {
         // A type without application classes needs no such check, because its stored name identifies it.
         return codec.outlines().isEmpty()
@@ -68,7 +71,10 @@ public record MessageType<T>(
         return encode(message, codec::encode);
     }
 
-    /** Encodes an event during apply. Any sorted collection is accepted, as all releases must act alike. */
+    /**
+     * Encodes an event during apply. It accepts a sorted collection whose comparator would be lost, because all
+     * releases must give the same result.
+     */
     Bytes encodeEvent(T event) {
         return encode(event, codec::encodeInAnyOrder);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 record Offsets(List<Jump> jumps) {
     static final Offsets NONE = new Offsets(List.of());
 
-    /** The number of jumps above which those that precede the oldest message are dropped. */
+    /** The number of jumps above which the jumps before the topic's oldest message are dropped. */
     private static final int KEPT = 64;
 
     /** From {@code position} on, offsets count up from {@code offset}. */

@@ -68,7 +68,7 @@ final class OutgoingChannel {
         return buffer.size() >= options.buffer() || bytes >= BYTES_MAX;
     }
 
-    /** Returns whether the buffer holds twice its limit. Only {@code publish} adds to a full buffer. */
+    /** Returns whether the buffer holds twice its limit in bytes. Only {@code publish} adds to a full buffer. */
     boolean isOverflowing() {
         return bytes >= 2 * BYTES_MAX;
     }
@@ -104,7 +104,10 @@ final class OutgoingChannel {
         bytes += message.size();
     }
 
-    /** Returns the next messages within the credit. Only the last may exceed the budget of bytes. */
+    /**
+     * Returns the subscriber's part of the next request, with as many messages as it has room for. Only the last
+     * message may exceed the {@code budget} of bytes.
+     */
     ChannelExchange.Part next(long budget) {
         List<ChannelExchange.Item> items = new ArrayList<>();
         long left = budget;

@@ -76,7 +76,10 @@ final class ProducerLink {
         }
     }
 
-    /** Ends a channel. One that is too slow keeps that reason, because its subscriber must learn of the gap. */
+    /**
+     * Ends a channel. A channel that has ended as too slow keeps that reason, because its subscriber must learn that it
+     * has missed messages.
+     */
     void terminate(OutgoingChannel channel, CloseReason reason) {
         if (channel.meter().reason() != reason && channel.meter().reason() != CloseReason.TOO_SLOW) {
             unannounced = true;
@@ -139,7 +142,7 @@ final class ProducerLink {
             return IDLE_NANOS;
         }
         boolean urgent = unannounced || (!failed && channels.values().stream().anyMatch(OutgoingChannel::canSend));
-        // A subscriber does not report that its buffer has space again, so the producer asks.
+        // Poll while messages are pending, because a subscriber does not report that its buffer has space again.
         boolean blocked = channels.values().stream().anyMatch(OutgoingChannel::hasPending);
         long wait = urgent ? 0 : sentAt + (blocked ? backoff.toNanos() : IDLE_NANOS) - now;
         if (wait > 0) {

@@ -25,7 +25,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/** Holds the conditions on numbers of subscribers, and asks the members while any is open. Thread-safe. */
+/**
+ * Holds the conditions on the number of a topic's subscribers for which the application waits. While any is unmet, it
+ * polls the members for their numbers. Thread-safe.
+ */
 final class SubscriberConditions {
     private static final String REQUEST_TOPIC = "muster-topics-subscribers";
     private static final int OPEN_MAX = 1000;
@@ -121,7 +124,7 @@ final class SubscriberConditions {
         Thread.interrupted();
     }
 
-    /** Completes a condition on a new thread, so that the application's stages do not delay the others. */
+    /** Completes a condition's future on a new thread, so that the application's callbacks delay no other condition. */
     private void settle(Condition condition, Runnable completion) {
         if (open.remove(condition)) {
             node.host().start("muster-condition", completion);

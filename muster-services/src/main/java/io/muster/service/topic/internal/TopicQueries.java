@@ -20,7 +20,7 @@ final class TopicQueries {
 
     record Range(String topic, String type, long offset, int limit) {}
 
-    /** A page, or the refusal of a read with another type. */
+    /** A page of messages, or a refusal if the topic has another message type than the reader expects. */
     record Messages(
             TopicTables.@Nullable Page page, @Nullable TopicReply refusal) {}
 

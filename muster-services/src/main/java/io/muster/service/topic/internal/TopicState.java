@@ -95,7 +95,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                 return TopicReply.refused(Kind.FULL, "the table of " + TOPICS_MAX + " topics");
             }
             state.topics.put(name, new Topic(type, 0, 0, 0, Retention.DEFAULT));
-            // The entries that a recovery has lost may have created this topic too, and used its offsets.
+            // Skip offsets even in a new topic: entries that a recovery has lost may have created it and used them.
             skipLostOffsets(name);
         }
         TopicReply reply = change.get();
@@ -255,7 +255,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                 .due(name)
                 .filter(expiry(name, topic, keep).plusSeconds(1)::isAfter)
                 .isEmpty()) {
-            // The delay lets one tick remove the messages of a whole second.
+            // Set the timer almost a second late, so that one tick removes the messages of a whole second.
             state.expiry.set(name, expiry(name, topic, keep).plusMillis(999));
         }
     }

@@ -85,7 +85,7 @@ final class TopicTables {
         return consumers.getOrDefault(topic, Collections.emptySortedMap());
     }
 
-    /** Returns the names in ascending order. */
+    /** Returns the names of the topics that have consumers, in ascending order. */
     Iterable<String> topicsWithConsumers() {
         return consumers.keySet();
     }

@@ -65,7 +65,7 @@ final class TransientHub {
     private final List<TransientSubscriber<?>> subscribers = new CopyOnWriteArrayList<>();
     private final Map<String, ChannelProducer<?>> producers = new ConcurrentSkipListMap<>();
 
-    /** Subscribers that have ended lately, by id, so that producers learn which messages they have dropped. */
+    /** The recently ended subscribers by id. They are kept so that producers learn which messages they dropped. */
     private final Map<Long, Ended> ended = new LinkedHashMap<>();
 
     private final AtomicLong numbers = new AtomicLong();
@@ -165,7 +165,10 @@ final class TransientHub {
         producers.remove(topic, producer);
     }
 
-    /** Starts the periodic work at its first need, so that a node without streams has no thread for it. */
+    /**
+     * Starts the periodic maintenance on first use, so that a node without subscribers, producers or conditions has no
+     * thread for it.
+     */
     void startMaintenance() {
         if (!stopped && maintained.compareAndSet(false, true)) {
             maintenance.start(() -> {

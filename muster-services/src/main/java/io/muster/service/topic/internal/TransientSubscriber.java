@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
  * only while messages wait. Thread-safe.
  */
 final class TransientSubscriber<T> implements TopicReceiver<T> {
-    /** A published message cuts off a subscriber with a full buffer if its oldest message is this old. */
+    /**
+     * The age of the oldest buffered message from which a subscriber with a full buffer counts as too slow. The next
+     * published message then ends its subscription.
+     */
     private static final long LAG_NANOS = 1_000_000_000L;
 
     private static final int BYTES_MAX = 16 << 20;
@@ -153,7 +156,10 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
         }
     }
 
-    /** Processes this subscriber's part of a request, which is null if the producer does not know it yet. */
+    /**
+     * Processes this subscriber's part of a producer's request, and returns its answer. {@code part} is null if the
+     * producer does not know this subscriber yet.
+     */
     ChannelExchange.Credit exchange(ChannelExchange request, ChannelExchange.@Nullable Part part) {
         boolean wanted = wants(request.from());
         CloseReason reason = !wanted ? CloseReason.NOT_ALLOWED : part == null ? null : part.ended();
@@ -350,7 +356,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
 
     private void end(CloseReason reason) {
         if (detach(reason)) {
-            // The application's stages must not run on the sender's thread.
+            // Use a new thread, because the application's callbacks on the future must not run on the sender's.
             host.start("muster-topic-subscriber", () -> closed.complete(reason));
         }
     }

@@ -57,7 +57,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
             StoredScheduleClient schedules,
             WorkProblems problems) {}
 
-    /** Returns the parts of a node's shards that have workflows, queues and stored schedules. */
+    /** Returns the shard parts that hold the state of workflows, queues and stored schedules. */
     public static List<ShardPart<?, ?, ?>> parts(ClosedStore store) {
         return List.of(
                 JournalState.part(store, new Occurrences()),
@@ -159,7 +159,10 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
         return catalog;
     }
 
-    /** An external engine gives its activities the grace period; those of the built-in engine end with the shards. */
+    /**
+     * Gives the activities of an external engine the grace period to finish. Those of the built-in engine end when the
+     * shards are drained.
+     */
     @Override
     public void drain(Duration grace) {
         engine().drain(grace);

@@ -37,7 +37,7 @@ final class WaitingTurns {
         requests.remove(new Key(name, execution));
     }
 
-    /** Removes and returns the request with the first key, which is that of the oldest occurrence; or returns null. */
+    /** Removes and returns the request of a schedule's oldest waiting occurrence, or returns null if none waits. */
     ScheduleCommand.@Nullable RequestTurn poll(String name) {
         Key first = order.ceiling(new Key(name, ""));
         return first != null && first.name().equals(name) ? requests.remove(first) : null;

@@ -1,5 +1,6 @@
 /**
- * Stored schedules. The leader of a shard computes their occurrences, and apply starts each in the same entry.
+ * Stored schedules. The leader of a shard computes their occurrences. Applying the log entry that records an occurrence
+ * also starts it.
  *
  * <p>This package is internal: it may change in any release.
  */
