@@ -143,7 +143,7 @@ public final class ActivityType implements RecordedArguments.Callee {
         return exceptions.store(thrown);
     }
 
-    /** Returns the values of the sensitive fields in some arguments, which the text of an exception may quote. */
+    /** Returns the sensitive values in the encoded arguments, so that they can be masked in exception messages. */
     public List<String> secrets(Bytes encoded) {
         return JsonValues.secrets(arguments, encoded.array());
     }

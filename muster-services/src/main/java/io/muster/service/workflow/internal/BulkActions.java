@@ -40,7 +40,7 @@ public final class BulkActions {
         for (WorkflowInfo info : matched) {
             try {
                 if (action == WorkflowSearch.Action.RETRY && isFailedChild(info)) {
-                    // The retry of its parent continues it.
+                    // A failed child is not retried directly: it continues when its parent is retried.
                     examples.add(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
                     refused++;
                 } else if (dryRun) {

@@ -40,7 +40,7 @@ public final class EngineChoice {
         return new ServiceException(ServiceCodes.ENGINE_MISSING, ServiceException.Reason.MISUSE, text);
     }
 
-    /** Starts the external engine, if any, and returns the engine for callers. */
+    /** Returns the built-in engine or, if an external one is configured, starts it and routes between the two. */
     public WorkflowEngine open(WorkflowEngine builtIn, MusterNode node, WorkflowCatalog catalog, SqlSteps sql) {
         return provider == null ? builtIn : new RoutedEngine(builtIn, provider.open(node, catalog, sql), startsOutside);
     }

@@ -41,7 +41,7 @@ public final class ListCursors {
         return new Position(parts[0], parts[1]);
     }
 
-    /** Sorts executions and returns the first page. {@code more} is true if further ones follow the stream. */
+    /** Sorts executions and returns the first page. {@code more} is true if the stream omits later matches. */
     public static WorkflowPage first(Stream<WorkflowInfo> executions, int limit, boolean more) {
         List<WorkflowInfo> found = executions
                 .sorted(Comparator.comparing(WorkflowInfo::type).thenComparing(WorkflowInfo::key))

@@ -102,7 +102,7 @@ public final class Payloads {
         return encoded;
     }
 
-    /** Returns the place of a signal. It includes the class, because one name can be used with several classes. */
+    /** Returns the stored place of a signal, by name and class, because one name can be used with several classes. */
     private StoredPlace signalPlace(String name, Class<?> type) {
         return signalTypes
                 .computeIfAbsent(type, same -> StoredPlace.of(name, signalCodec(type)))
@@ -174,7 +174,7 @@ public final class Payloads {
         }
     }
 
-    /** Like {@link #decode}, for a value that workflow code acts on. It may throw {@link Unreadable}. */
+    /** Like {@link #decode}, but throws {@link Unreadable} if a part of the value needs a newer build. */
     @Nullable
     Object decodeWhole(String what, TypeCodec<Object> codec, Bytes bytes) {
         try {
@@ -198,7 +198,7 @@ public final class Payloads {
             var unused = builds.<@Nullable Object>read(
                     () -> codec.decode(signal.value().array()));
         } catch (MalformedValueException notNewer) {
-            // The caller decodes the signal, and reports this.
+            // Ignored: the caller decodes the signal again, and reports the failure.
         }
     }
 
@@ -213,7 +213,7 @@ public final class Payloads {
     @SuppressWarnings("unchecked") // decoded by the codec of the type or of a subtype; Class.cast rejects primitives
     <T> T typed(String name, Class<T> type, Bytes bytes) {
         Signal signal = Signal.of(bytes);
-        // A journal of command level 1 may hold a signal of another type, which its code has read as this one.
+        // Falls back to the expected type: at command level 1, code could receive a signal of another type.
         Class<?> sent = SignalTypes.named(signal, type).orElse(type);
         String what = name + " of type " + signal.type();
         return (T) Objects.requireNonNull(decode(what, signalCodec(sent), signal.value()));
@@ -284,7 +284,7 @@ public final class Payloads {
         return Bytes.of(buffer.array());
     }
 
-    /** Returns the name of a wait for the first of some steps. */
+    /** Returns the step name that the journal records for a wait for the first of the given steps. */
     public static String nameOf(List<Integer> slots) {
         String all = slots.stream().map(String::valueOf).collect(Collectors.joining(","));
         return all.length() <= 40 ? all : slots.size() + " slots #" + Integer.toHexString(slots.hashCode());

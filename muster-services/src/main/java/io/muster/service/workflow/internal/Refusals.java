@@ -39,7 +39,7 @@ public final class Refusals {
                         + ", and has kept its result. To keep histories longer, raise muster.shard.max-bytes");
     }
 
-    /** Returns the exception for a start with another input. */
+    /** Returns the exception for a start whose execution key is already in use with another input. */
     public static ServiceException conflict(String type, String key) {
         return new ServiceException(
                 ServiceCodes.OTHER_INPUT,
@@ -103,7 +103,7 @@ public final class Refusals {
                         + "', or no longer keeps the answer");
     }
 
-    /** Returns the exception for a request whose key was used for another one. */
+    /** Returns the exception for a request whose idempotency key was used for a different request. */
     public static ServiceException otherRequest(String type, String key) {
         return unfit(type, key, "has another request under this idempotency key: use a new key");
     }

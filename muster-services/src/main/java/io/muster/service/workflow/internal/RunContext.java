@@ -236,8 +236,8 @@ final class RunContext implements WorkflowContext {
     }
 
     /**
-     * Encodes the arguments of the next call. Uses {@code lenient} only if {@code strict} fails and the first release
-     * of Muster has recorded the call.
+     * Encodes the arguments of the next call with {@code strict}. If that fails, uses {@code lenient}, but only for a
+     * call that the first release of Muster has already recorded in the journal.
      */
     Bytes encode(String name, Supplier<Bytes> strict, Supplier<Bytes> lenient) {
         try {
@@ -434,7 +434,7 @@ final class RunContext implements WorkflowContext {
         started.forEach(Task::join);
     }
 
-    /** Starts the compensation phase. Started activities get no further attempt, which would need undoing. */
+    /** Starts the compensation phase. Open activities are not retried, as a new attempt would need undoing too. */
     void beginCompensation() {
         compensating = true;
         tell(steps::shield);

@@ -19,7 +19,7 @@ final class RunMessages {
     private final Map<String, Integer> publishedSizes = new HashMap<>();
     private final Set<String> secrets = new LinkedHashSet<>();
 
-    /** Creates the messages of a replay. {@code engine} runs each call of {@code steps} for the workflow code. */
+    /** Creates the messages of a replay. Each call on {@code steps} must be made through {@code engine}. */
     RunMessages(Payloads payloads, Steps steps, Consumer<Runnable> engine) {
         this.payloads = payloads;
         this.steps = steps;

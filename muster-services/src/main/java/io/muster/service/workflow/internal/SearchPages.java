@@ -65,7 +65,7 @@ public final class SearchPages {
         return last.compareTo(first) > 0 ? last : first;
     }
 
-    /** Sorts executions and returns the first page. {@code more} is true if further ones follow the stream. */
+    /** Sorts executions and returns the first page. {@code more} is true if the stream omits later matches. */
     public static WorkflowPage first(Stream<WorkflowInfo> executions, int limit, boolean more) {
         return ListCursors.cut(
                 executions.sorted(Comparator.comparing(Position::of)).toList(),

@@ -15,7 +15,7 @@ final class SignalTypes {
 
     private SignalTypes() {}
 
-    /** Returns the first name of a renamed class, which older code of the application knows, or null. */
+    /** Returns the original name of a renamed class, which older builds still expect, or null if it was not renamed. */
     static @Nullable String formerName(Class<?> type) {
         List<String> names = names(type);
         return names.size() == 1 ? null : names.getFirst();

@@ -32,7 +32,7 @@ record StartWait(Host host, @Nullable PendingStarts pending, String type, String
     }
 
     /**
-     * Runs a call once the start has been relayed.
+     * Runs a call on the execution. If its start is still in the outbox, first waits for the relay to deliver it.
      *
      * @param late creates the exception if the start is still in the outbox when {@code limit} has passed
      */

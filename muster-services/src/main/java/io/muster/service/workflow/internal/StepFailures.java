@@ -12,10 +12,10 @@ final class StepFailures {
 
     private final IdentityHashMap<Throwable, Integer> slots = new IdentityHashMap<>(0);
     private final IdentityHashMap<Throwable, Integer> failedCompensations = new IdentityHashMap<>(0);
-    /** The failed step behind each rebuilt exception of an activity. */
+    /** Maps each rebuilt exception of an activity to the generic exception for the same failed step. */
     private final IdentityHashMap<Throwable, ActivityFailedException> rebuilt = new IdentityHashMap<>(0);
 
-    /** Returns the exception for a failed activity: its own if the code catches that, else the generic one. */
+    /** Returns what a failed activity throws: its original exception if the code catches that, else the generic one. */
     Exception ofActivity(ActivityType activity, Fault fault, int attempts, int slot, boolean compensating) {
         var failure = new ActivityFailedException(activity.name(), fault.type(), fault.message(), attempts);
         failure.initCause(fault.recorded());

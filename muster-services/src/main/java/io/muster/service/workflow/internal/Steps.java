@@ -55,8 +55,8 @@ public interface Steps {
     Run run();
 
     /**
-     * Returns whether the first release of Muster has recorded the next call. That release accepted sorted collections
-     * that lose their order when encoded, and this release refuses them as arguments.
+     * Returns whether the journal's entry for the next call was written by the first release of Muster. That release
+     * accepted sorted collections that lose their order when encoded, and this release refuses them as arguments.
      */
     boolean recordedByFirstRelease(String name);
 
@@ -107,7 +107,7 @@ public interface Steps {
     /** Waits for the first of some steps; the value is the {@linkplain Payloads#ofSlots position} of the winner. */
     Result any(List<Integer> slots);
 
-    /** Returns the error that unwinds a run for which this node lacks something. It is replayed later. */
+    /** Returns the error that unwinds a run because this node lacks something. The run is replayed later. */
     Error stall(String lacking);
 
     /** Returns the error that unwinds a run whose data only a newer build can read. */
@@ -124,7 +124,7 @@ public interface Steps {
     /** Returns the values of the context carriers at the start of the execution. */
     Map<String, String> context();
 
-    /** Returns whether an earlier replay has already come further than the code is now. */
+    /** Returns whether the code is repeating a part of the run that an earlier replay has already executed. */
     boolean replaying();
 
     /** Sets a published value. Every replay repeats the call. */

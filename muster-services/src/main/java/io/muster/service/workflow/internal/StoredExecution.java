@@ -37,7 +37,7 @@ public interface StoredExecution {
     /** Replays a parked execution. */
     void resume();
 
-    /** Returns the execution with its values. */
+    /** Returns the operators' view of the execution, with its input, its result and the values of its steps. */
     WorkflowDetails details();
 
     /** Returns the sensitive fields that the nodes have reported to the store of the execution. */
@@ -51,7 +51,7 @@ public interface StoredExecution {
     /** Returns the steps that {@link #retry} would run again, or throws what it would throw. */
     List<RetryStep> previewRetry(int slot, boolean anew);
 
-    /** Cancels the execution that a search has found, unless it has had a cancellation and is not parked. */
+    /** Cancels an execution that a search has found. A repeated cancellation is skipped unless it is parked. */
     void cancelOnce(WorkflowInfo info, WorkflowSearch search);
 
     /** Runs a closed or parked execution again. */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * A start that is kept until it is due, without its key. Its form is stored.
+ * An encoded start that a schedule or the outbox stores until it is due. It does not include the execution key.
  *
  * @param type the name of the workflow or job
  * @param version the version of the code that has prepared it
@@ -20,7 +20,8 @@ import java.util.SortedMap;
  * @param options the options, with the queue that this code declares
  * @param context the values of the context carriers
  * @param order its position among the waiting work of a queue, as a time in microseconds
- * @param keyWindow the milliseconds for which its key stays taken; 0 for the retention, or {@link #GENERATED_KEY}
+ * @param keyWindow the milliseconds for which the execution key stays taken; 0 for the retention, or {@link
+ *     #GENERATED_KEY}
  */
 public record StoredStart(
         String type,

@@ -24,7 +24,7 @@ public final class ValueText {
     private final WorkflowCatalog catalog;
     private final Set<String> sensitive;
 
-    /** Creates the view of a node; {@code recorded} describes the sensitive fields that other nodes have reported. */
+    /** Creates a formatter. It masks this node's sensitive fields, and those that other nodes have {@code recorded}. */
     public ValueText(WorkflowCatalog catalog, Collection<String> recorded) {
         this.catalog = catalog;
         this.sensitive = new HashSet<>(recorded);

@@ -72,7 +72,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
         this.payloads = new Payloads(waiting.builds());
     }
 
-    /** Returns the work that this node's build cannot run. */
+    /** Returns the tracker of the work that waits because this node's build cannot run it. */
     public WaitingWork waiting() {
         return waiting;
     }

@@ -158,7 +158,7 @@ public final class WorkflowClient implements Workflows {
         return applyToPage(action, page, info -> true, dryRun);
     }
 
-    /** Like the other {@code applyToPage}, for some of the executions on the page. */
+    /** Like the other {@code applyToPage}, but skips the executions that {@code only} rejects. */
     public WorkflowSearch.Progress applyToPage(
             WorkflowSearch.Action action, WorkflowSearch page, Predicate<WorkflowInfo> only, boolean dryRun) {
         return BulkActions.apply(engine(), action, page, only, dryRun);
@@ -205,7 +205,7 @@ public final class WorkflowClient implements Workflows {
         return engine.unready();
     }
 
-    /** Returns the calls that take their values as JSON. */
+    /** Returns an object that starts and signals executions with values given as JSON. */
     public JsonCalls json() {
         return new JsonCalls(catalog, this);
     }

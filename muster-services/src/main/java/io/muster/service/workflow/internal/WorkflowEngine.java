@@ -120,9 +120,10 @@ public interface WorkflowEngine {
     Launched start(WorkflowType type, String key, Bytes input, Launch launch);
 
     /**
-     * Starts many jobs, and returns what has happened to each. It checks for room before it starts the first.
+     * Starts many jobs (or workflows, if {@code startsWorkflowsInBulk}), and returns the outcome of each start. It
+     * checks for room before it starts the first.
      *
-     * @param keys the key of each start
+     * @param keys the execution key of each start
      */
     default List<StartOutcome> startAll(List<String> keys, List<StoredStart> starts) {
         throw Refusals.unsupported("a job");
@@ -138,7 +139,7 @@ public interface WorkflowEngine {
         return false;
     }
 
-    /** Returns an execution, as of a moment after the call. */
+    /** Returns an execution, or empty if it is unknown. The read is linearizable. */
     Optional<Snapshot> find(String type, String key);
 
     /**

@@ -63,7 +63,7 @@ public final class WorkflowMonitor {
         });
     }
 
-    /** Returns the permits of this node's activities. */
+    /** Returns the limiter of the activities that run at once on this node. */
     public ActivityPermits permits() {
         return permits;
     }
@@ -91,7 +91,7 @@ public final class WorkflowMonitor {
         return watchdog;
     }
 
-    /** Returns the label of a workflow in metrics and logs. It is empty if unregistered, to bound their number. */
+    /** Returns a workflow's label in metrics and logs. All unregistered types share "", to bound the labels. */
     private String label(String type) {
         return catalog.workflow(type) == null ? "" : type;
     }

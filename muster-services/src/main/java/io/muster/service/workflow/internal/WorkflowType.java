@@ -89,7 +89,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
         this.fingerprint = job ? 0L : null;
     }
 
-    /** Returns whether the code only calls the method of a job. */
+    /** Returns whether this is a job: a built-in workflow whose only step calls the job's method. */
     public boolean job() {
         return job;
     }
@@ -216,7 +216,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
         return Payloads.decode(inputLabel, input, bytes);
     }
 
-    /** Decodes the input for the code. It may throw {@link Unreadable}. */
+    /** Decodes the input for a replay. Throws {@link Unreadable} if this node would misread it or lose a part of it. */
     @Nullable
     Object wholeInput(Bytes bytes) {
         // Checks for writing too, because the code must not begin if it could not write its result.

@@ -27,8 +27,8 @@ public final class CatchClauses {
     private CatchClauses() {}
 
     /**
-     * Returns whether the code expects {@code thrown}: the nearest clause that catches it or an {@code
-     * ActivityFailedException} does not catch the latter.
+     * Returns whether the workflow code expects {@code thrown}. The nearest clause that catches either {@code thrown}
+     * or {@code ActivityFailedException} decides: the result is true if it catches only the former.
      *
      * @param caller the class that has called the workflow's code
      * @param plumbing accepts the classes of Muster and of the container, whose clauses do not count

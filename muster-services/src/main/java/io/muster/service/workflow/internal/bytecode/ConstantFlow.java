@@ -39,7 +39,7 @@ final class ConstantFlow {
 
     record EnumConstant(String name) implements Value {}
 
-    /** The argument in a slot of the method's own frame. */
+    /** The unknown value of the analyzed method's own parameter, identified by its local variable slot. */
     record Parameter(int slot) implements Value {}
 
     /** The rest of the program, which supplies the values of fields and is told of calls. */
@@ -48,7 +48,7 @@ final class ConstantFlow {
 
         void write(Use field, Set<Value> values);
 
-        /** Takes a call; the arguments are by slot, and begin with the receiver if there is one. */
+        /** Reports a method call. There is one argument for each stack slot, beginning with the receiver if any. */
         void call(Use method, List<Set<Value>> arguments);
     }
 

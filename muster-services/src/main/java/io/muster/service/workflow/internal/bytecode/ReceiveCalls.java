@@ -94,7 +94,7 @@ public final class ReceiveCalls {
         return field.owner() + "." + field.method();
     }
 
-    /** One method that is being read. */
+    /** Receives the field accesses and calls of the method that is being analyzed. */
     private final class Caller implements ConstantFlow.Program {
         private final Class<?> type;
         private final String signature;

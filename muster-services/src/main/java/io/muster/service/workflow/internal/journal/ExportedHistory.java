@@ -16,7 +16,7 @@ record ExportedHistory(RunKey key, JournalTables.Copy copy) {
     private static final String HEADER = "muster-history 1";
     private static final TypeCodec<ExportedHistory> CODEC = ServiceCodecs.of(ExportedHistory.class);
 
-    /** Returns the history of a run as its code had it, or throws if it is no longer complete. */
+    /** Returns the exportable history of a run, or throws if its input or its journal is no longer kept. */
     static ExportedHistory of(RunKey key, JournalTables.Copy copy) {
         Execution run = copy.execution();
         if (run.runInput() == null || (run.length() > 0 && copy.slots().isEmpty())) {

@@ -85,7 +85,7 @@ public final class JournalEngine implements WorkflowEngine {
         return sensitive;
     }
 
-    /** Returns the checks for room in the shards. */
+    /** Returns an object that checks whether a shard has room for a start or a signal. */
     public JournalRoom room() {
         return new JournalRoom(client);
     }
@@ -195,7 +195,7 @@ public final class JournalEngine implements WorkflowEngine {
         return Optional.ofNullable(client.read(shard(key), Consistency.LINEARIZABLE, JournalQueries.FIND, key));
     }
 
-    /** The run was created during the caller's call, so even a lagging replica gives a linearizable answer. */
+    /** The caller has just created the run, so even a wait on a lagging replica gives a linearizable answer. */
     @Override
     public Snapshot awaitCreated(String type, String name, String runId, Duration limit) throws InterruptedException {
         RunKey key = new RunKey(type, name);

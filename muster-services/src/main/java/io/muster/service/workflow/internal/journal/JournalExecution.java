@@ -91,8 +91,9 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     }
 
     /**
-     * The shard remembers a refusal under the write's idempotency key, so each try after a refusal needs a new key. The
-     * keys are derived from the caller's, so that all repetitions of a signal use the same sequence.
+     * Sends a signal, and tries again while the shard's signal buffer is full. The shard remembers a refusal under the
+     * write's idempotency key, so each try needs a new key. These keys are derived from the caller's, so that all
+     * repetitions of a signal use the same sequence.
      */
     @Override
     public void signal(String signal, Bytes value, @Nullable String idempotencyKey) {
@@ -150,7 +151,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         RetryInspection inspection = new RetryInspection(engine, client, key, slot, anew).inspect();
         engine.room().forReopening(shard(), key);
         inspection.explanations().forEach(explain -> engine.call(explain.key(), explain));
-        // Below command level 4 every retry gives new keys.
+        // Below command level 4 a plain retry suffices, because it already gives the steps new idempotency keys.
         boolean own = anew && client.awaitLevel(shard(), Levels.EVICTION);
         engine.call(key, own ? new JournalCommand.RetryAnew(key, slot) : new JournalCommand.Retry(key, slot));
     }
@@ -160,7 +161,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
         return new RetryInspection(engine, client, key, slot, anew).inspect().steps();
     }
 
-    /** First cancels the ancestors that the search also selects, which a cancelled child would make fail. */
+    /** First cancels the ancestors that the search also selects, as cancelling their child would make them fail. */
     @Override
     public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
         if (!client.awaitLevel(shard(), Levels.EVICTION)) {

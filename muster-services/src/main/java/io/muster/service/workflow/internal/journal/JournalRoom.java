@@ -27,7 +27,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     /** The extra bytes that a trim frees, so that the next starts need no trim. */
     private static final int TRIM_BYTES = 64 << 10;
 
-    /** Throws {@link OverloadedException} if a shard is full, or if one of some types is beyond its budget. */
+    /** Throws {@link OverloadedException} if a shard is full, or if its budget refuses one of the workflow types. */
     void forStart(ShardId shard, Set<String> types, long bytes) {
         Optional<String> exhausted = exhaustedBudget(shard, types, bytes);
         if (exhausted.isPresent()) {
@@ -59,8 +59,9 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     }
 
     /**
-     * If the step starts a child, returns the room or budget that it must wait for; otherwise null. It never waits for
-     * room that open executions use, because they may be waiting for it. A compensation never waits.
+     * Returns a description of the room or budget that a step must wait for before it starts a child, or null if it
+     * need not wait. It never waits for room that open executions use, because they may be waiting for the child. A
+     * compensation never waits.
      */
     public @Nullable String lacking(Execution parent, JournalCommand.Progress step) {
         if (!(step instanceof JournalCommand.StartChild child) || parent.undoes()) {
@@ -72,7 +73,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
         try {
             usage = client.usage(shard, Consistency.LOCAL);
         } catch (MusterException unavailable) {
-            // The start is sent as a message, which waits for the child's shard without stopping the parent.
+            // The parent goes on: the child's start is sent as a message, which waits until that shard is available.
             return null;
         }
         if (usage.refused(bytes).stream().anyMatch(holder -> holder.type().equals(child.type()))) {
@@ -104,7 +105,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
                         + ", or raise muster.shard.max-bytes=" + usage.limit() + ")");
     }
 
-    /** Throws {@link OverloadedException} if a shard is full. Below command level 4, first has it drop journals. */
+    /** Throws {@link OverloadedException} if a shard is full. Below command level 4, first tries dropping journals. */
     void require(ShardId shard, long bytes) {
         try {
             client.checkRoom(shard, bytes);

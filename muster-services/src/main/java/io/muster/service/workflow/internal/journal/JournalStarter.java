@@ -98,7 +98,7 @@ final class JournalStarter {
                         .signal(signal.name(), signal.value(), id.isEmpty() ? null : id);
                 return launched;
             } catch (ServiceException e) {
-                // The execution has closed since the start found it, so the rule for a closed one applies.
+                // Repeats the start if the execution has closed meanwhile, so that the {@code ifClosed} option applies.
                 if (!isGone(e) || !Waits.left(host, deadline).isPositive()) {
                     throw e;
                 }
@@ -227,7 +227,7 @@ final class JournalStarter {
 
     private JournalReply await(CompletableFuture<JournalReply> reply) {
         try {
-            // The write has its own deadline.
+            // The write has its own deadline, so the longer timeout of this wait is only a safeguard.
             if (Waits.doneUninterruptibly(
                     client.node().host(), reply, client.options().timeout().plusMinutes(1))) {
                 return Waits.result(reply);

@@ -28,7 +28,10 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an execution and the children that would continue, and throws if a retry could double an effect. */
+/**
+ * Checks a retry before it is written. It reads the execution and the children that would continue, lists the steps
+ * that would run again, and throws if an effect could happen twice.
+ */
 final class RetryInspection {
     private static final int LISTED_MAX = JournalTables.SLOTS_MAX;
 

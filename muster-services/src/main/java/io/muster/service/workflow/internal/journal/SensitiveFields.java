@@ -25,7 +25,7 @@ public final class SensitiveFields {
         this.known = known;
     }
 
-    /** Returns a command for each field that a shard lacks. One field at a time fits every command size. */
+    /** Returns a command for each field that is not yet {@code recorded}. One field fits any command size limit. */
     public static List<JournalCommand.Mask> missing(List<String> fields, List<String> recorded) {
         Set<String> present = new HashSet<>(recorded);
         return fields.stream()

@@ -142,7 +142,7 @@ public final class Verifier {
                 list.add(found);
             }
         });
-        // Warnings must not crowd out the executions that would be parked.
+        // Warnings get only the room that is left in the result, so that they displace no real mismatch.
         all.addAll(warnings.subList(0, Math.min(warnings.size(), WorkflowEngine.MISMATCHES_MAX - all.size())));
         return all;
     }
@@ -205,7 +205,7 @@ public final class Verifier {
         if (type == null) {
             return "this node has no workflow named '" + key.type() + "'";
         }
-        // A run of a newer version waits for another leader, and is never parked here.
+        // No mismatch: a run of a newer version waits for a leader with that code, and this node never parks it.
         if (type.options().version() < copy.execution().origin().spec().version()) {
             return null;
         }

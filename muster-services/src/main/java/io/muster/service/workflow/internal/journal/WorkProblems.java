@@ -121,7 +121,7 @@ public final class WorkProblems implements ProblemSource {
         return causeOf(info, client.read(shard, Consistency.LOCAL, JournalQueries.COPY, keyOf(info)));
     }
 
-    /** The failure text ends at the activity's own exception, so the root cause comes from the stored fault. */
+    /** Returns the cause to show. The failure text lacks the root cause, so that is taken from the stored fault. */
     private static String causeOf(WorkflowInfo info, JournalTables.@Nullable Copy copy) {
         Fault fault = copy == null ? null : copy.execution().fault();
         Fault root = fault == null ? null : fault.cause();

@@ -24,7 +24,7 @@ public final class ActivityPermits {
     /** How long interrupted code has to return before it is abandoned. */
     public static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** Abandoned threads beyond this multiple of the permits keep their permits, which bounds the number of threads. */
+    /** The most abandoned threads per permit. Further ones keep their permits, which bounds the number of threads. */
     private static final int ABANDONED_PER_PERMIT = 4;
 
     private static final Duration RESUME_WAIT = Duration.ofSeconds(2);
@@ -241,7 +241,7 @@ public final class ActivityPermits {
         }
     }
 
-    /** Describes a wait for a permit, for {@code describe()}. */
+    /** Returns the text that an execution's {@code describe()} shows while an attempt waits for a permit. */
     public synchronized String describeWait(String node) {
         if (waiting.isEmpty() && throttle.waiting() > 0) {
             return "its turn on node '" + node

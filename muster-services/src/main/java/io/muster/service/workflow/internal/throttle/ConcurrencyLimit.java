@@ -37,11 +37,11 @@ final class ConcurrencyLimit {
     private long changedAt;
     /** Since when the pool has been exhausted although no attempt is in a call, or null. */
     private @Nullable Long unexplainedSince;
-    /** The peak of blocked attempts since {@code unexplainedSince}. Their number falls if other code has the pool. */
+    /** The most attempts seen blocked since {@code unexplainedSince}. The count falls if other code holds the pool. */
     private int mostBlocked;
-    /** When the attempts were last found to hold connections outside calls, or null. */
+    /** When the attempts were last found to hold connections between JDBC calls, or null. */
     private @Nullable Long holdingAt;
-    /** The limit that leaves a part of the pool free while the attempts hold connections outside calls. */
+    /** The limit that leaves a part of the pool free while the attempts hold connections between JDBC calls. */
     private int holdingLimit;
 
     /**
@@ -89,7 +89,7 @@ final class ConcurrencyLimit {
             exhaustedAt = now;
             changedAt = now;
         } else if (!queued) {
-            // The next burst starts slowly again, because the database may be slower by then.
+            // Shrinks an unused limit, so that the next burst starts slowly. The database may be slower by then.
             int enough = Math.max(initial, 2 * sample.running);
             value = cautious ? Math.min(value, enough) : Math.clamp(value, initial, enough);
         } else if (!cautious || now - changedAt >= CAUTIOUS_STEP.toNanos()) {
@@ -116,7 +116,7 @@ final class ConcurrencyLimit {
         } else if (unexplainedSince == null) {
             unexplainedSince = now;
         } else if (now - unexplainedSince >= HOLDING_EVIDENCE.toNanos()) {
-            // If all attempts wait, the database is absent or other code has the connections.
+            // If all attempts wait for the pool, none holds it: the database is down or other code has the connections.
             holdingAt = blocked > 0 && mostBlocked >= HOLDERS_MIN ? Long.valueOf(now) : null;
             holdingLimit = mostBlocked * 3 / 4;
         }
@@ -131,7 +131,7 @@ final class ConcurrencyLimit {
             return cautious ? settled + Math.max(1, settled / 2) : Math.max(2 * settled, hasFinished ? processors : 0);
         }
         int wanted = cautious ? sample.running + 1 : 2 * settled;
-        // Only short attempts may probe for the pool's size. Long ones would hold all its connections for long.
+        // Only short attempts may raise the limit until the pool runs out. Long ones would tie up all connections.
         return turnsOver ? wanted : Math.min(wanted, (int) ((long) sample.running * initial / inCallOnNode));
     }
 }

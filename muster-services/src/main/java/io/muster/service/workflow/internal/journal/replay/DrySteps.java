@@ -74,7 +74,7 @@ public final class DrySteps extends ReplaySteps {
         compensations = value;
     }
 
-    /** Returns the compensations that the replay has passed, or null if they have not begun. */
+    /** Returns what the compensations have undone during the replay, or null if they have not begun. */
     public Extras.@Nullable Compensations compensations() {
         return compensations;
     }

@@ -30,7 +30,7 @@ final class Observations {
     private int firstCancelled = -1;
     private int cancelledAt = -1;
 
-    /** A step's cancellation by the code, with how many steps and how many cancellations preceded it. */
+    /** The code's cancellation of a step, after it had made {@code calls} steps and {@code number} cancellations. */
     private record Withdrawal(int calls, int number) {}
 
     /** Notes the start of an activity or a child.  */
@@ -49,8 +49,8 @@ final class Observations {
         } else if (!row.result().withdrawn()) {
             cancelled(slot, calls);
         }
-        // Signal waits are not recorded, because a loop may poll without end. A retry keeps such a wait unless it is
-        // the failed step.
+        // Signal waits are left out of seenAt, because a loop may poll without end. A retry keeps such a wait unless it
+        // is the failed step.
         if (row.kind() != HistoryEntry.Kind.SIGNAL) {
             seenAt.putIfAbsent(slot, calls);
         }

@@ -46,7 +46,7 @@ public abstract class ReplaySteps implements Steps {
     private final Observations observations = new Observations();
     private final UndoneSteps undone = new UndoneSteps();
     private final LongPredicate precedesLevel4;
-    /** The step at which the previous run of the code stopped, or -1. The replay ends when the code waits for it. */
+    /** The step at which the previous replay stopped, or -1. {@code replaying} turns false when the code awaits it. */
     private final int resumesAt;
 
     private boolean replaying;
@@ -79,7 +79,7 @@ public abstract class ReplaySteps implements Steps {
     /** Returns the command level, which decides the commands that may be added. */
     protected abstract int level();
 
-    /** If a call without a row matches a step from before a retry, repeats it and returns its row; else null. */
+    /** If a call without a row matches a former step, records it as a repetition and returns its row; else null. */
     protected abstract @Nullable Slot repeat(
             int slot, HistoryEntry.Kind kind, String name, Bytes arguments, boolean checked);
 
@@ -102,7 +102,7 @@ public abstract class ReplaySteps implements Steps {
     /** Returns the row of a step, or null. */
     protected abstract @Nullable Slot recorded(int slot);
 
-    /** Returns whether a call that has no row received the cancellation instead. */
+    /** Returns whether a call that has no row must throw the execution's cancellation instead of adding a step. */
     protected abstract boolean cancelledAt(int slot, HistoryEntry.Kind kind);
 
     /** Begins an activity that has no outcome. */
@@ -125,7 +125,7 @@ public abstract class ReplaySteps implements Steps {
         } catch (Unwind e) {
             return parked;
         } catch (Throwable e) {
-            // On a simulated node that has crashed, this throws again.
+            // On a simulated node that has crashed, the sleep throws, so the crash is not blamed on the code.
             host.sleep(Duration.ZERO);
             ending = workflow.masked(
                     new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1), input);
@@ -185,7 +185,7 @@ public abstract class ReplaySteps implements Steps {
         return Execution.Mode.of(slot, shieldedAt);
     }
 
-    /** Takes the next position, and returns its row or null. */
+    /** Assigns the next position to a call, checks the call against the journal, and returns its row or null. */
     private @Nullable Slot claim(HistoryEntry.Kind kind, String name) {
         check();
         matched = next;
@@ -272,7 +272,7 @@ public abstract class ReplaySteps implements Steps {
 
     @Override
     public final int awaitedActivity(ActivityType type, Bytes arguments) {
-        // A job ends right after its only step, so the entry of its end commits the result as early as any other.
+        // A job's only step is treated as pure: the job's end follows at once, and that entry commits the result.
         pureAt = type.options().pure() || workflow.job() ? next : -1;
         return activity(type, arguments);
     }
@@ -370,7 +370,7 @@ public abstract class ReplaySteps implements Steps {
         retryPoint = observations.retryPoint(slot, next, level() >= Levels.EVICTION);
     }
 
-    /** Returns what a retry must know, if the code has thrown. */
+    /** Returns what decides which steps a retry runs again, or null if that was not recorded. */
     public final Extras.@Nullable RetryPoint retryPoint() {
         return retryPoint;
     }
@@ -383,7 +383,8 @@ public abstract class ReplaySteps implements Steps {
             return new Result(HistoryEntry.Outcome.CANCELLED, Bytes.EMPTY, null, 0, run.started(), false);
         }
         Slot row = observe(slot);
-        // The code must not act on the failure of a step that has succeeded. Only compensations go on without it.
+        // Parks, because the step failed only for lack of journal room, and the code must not act on that. A run that
+        // is about to compensate goes on without the result.
         if (row.lackedRoom() && mode(slot) != Execution.Mode.DRAINING) {
             throw park(JournalTables.FULL_OF_RESULTS);
         }
@@ -401,7 +402,7 @@ public abstract class ReplaySteps implements Steps {
         while (true) {
             int slot = schedule(HistoryEntry.Kind.SIGNAL, name, Bytes.EMPTY, left, true);
             Slot row = observe(slot);
-            // With a later step in the journal, the code has already acted on the value.
+            // Only the last step's signal can be set aside. If a later step exists, the code has acted on the value.
             boolean undecided =
                     row.phase() == Slot.Phase.OK && slot == length() - 1 && level() >= Levels.JOBS_AND_RETRIES;
             String reason = undecided ? mismatch.apply(row.value()) : null;

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 final class UndoneSteps {
     private final List<Target> targets = new ArrayList<>();
 
-    /** The activities and children. {@code together} has those that began with no wait after the previous one. */
+    /** The positions of activities and children. {@code together} marks those started with no wait since the last. */
     private final BitSet effects = new BitSet();
 
     private final BitSet together = new BitSet();
     private final BitSet joined = new BitSet();
 
-    /** The steps joined since the latest activities or children began, except earlier steps that have failed. */
+    /** The steps joined since the latest group of activities or children began, except earlier steps that failed. */
     private BitSet joinedSince = new BitSet();
 
     private int firstOfLatest;
@@ -31,7 +31,8 @@ final class UndoneSteps {
      * What a compensation undoes.
      *
      * @param from the position from which a retry must replay the code
-     * @param slots its steps, or null for the first effects from that position on
+     * @param slots the steps that it undoes, or null for the first activity or child from that position on and those
+     *     that start together with it
      */
     private record Target(int from, @Nullable BitSet slots) {}
 
@@ -67,7 +68,7 @@ final class UndoneSteps {
         return add(new Target(slots.isEmpty() ? 0 : Math.min(firstOfLatest, slots.nextSetBit(0)), slots));
     }
 
-    /** Registers a compensation of the next effect and of those that start together with it. Returns its number. */
+    /** Registers a compensation for the next activity or child and those started with it. Returns its number. */
     int ofNext(int calls) {
         return add(new Target(calls, null));
     }
@@ -77,7 +78,7 @@ final class UndoneSteps {
         return targets.size() - 1;
     }
 
-    /** Notes that a compensation begins. It counts once it makes a step. */
+    /** Notes that a compensation begins. Its target counts as undone once the compensation makes a step. */
     void begins(int number) {
         running = targets.get(number);
     }

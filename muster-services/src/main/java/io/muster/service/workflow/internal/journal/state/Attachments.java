@@ -66,7 +66,7 @@ public final class Attachments {
 
     record RequestKey(RunKey key, String id) {}
 
-    /** A request, with the hash of its name and value. */
+    /** A request to an execution. {@code number} gives the order of arrival; {@code hash} covers its name and value. */
     public record Request(String id, long number, long hash, WorkflowEngine.@Nullable Answer answer) {
         long weight() {
             return 400L
@@ -108,7 +108,7 @@ public final class Attachments {
         }
     }
 
-    /** The progress outside the journal that a retry keeps. */
+    /** The former steps and the checkpoints that a closed execution keeps for a later retry. */
     record ForRetry(List<FormerSteps.Step> former, SortedMap<Integer, Checkpoint> checkpoints) {
         static final ForRetry NONE = new ForRetry(List.of(), Collections.emptySortedMap());
     }

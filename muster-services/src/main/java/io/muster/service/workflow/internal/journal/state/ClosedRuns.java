@@ -47,7 +47,7 @@ public final class ClosedRuns extends Rows {
     /** The captures that may still be written. Weak, because the node may drop one without writing it. */
     private final List<Reference<Capture>> captures = new ArrayList<>();
 
-    /** The blobs of removed rows, which a capture may still need. */
+    /** The blobs of removed rows. They are freed once no snapshot that is being written can need them. */
     private final ArrayDeque<Long> unfreed = new ArrayDeque<>();
 
     private long digest;
@@ -70,7 +70,7 @@ public final class ClosedRuns extends Rows {
     /** What searches need of an execution, so that loading a snapshot decodes no body. */
     record Listing(long started, SortedMap<String, String> attributes) {}
 
-    /** The rows of a snapshot, until they have been written. */
+    /** The entries that a snapshot has captured; null once they have been written. */
     private static final class Capture {
         volatile @Nullable List<ClosedEntry> entries;
     }
@@ -97,7 +97,7 @@ public final class ClosedRuns extends Rows {
         return sizes.bodyBytes();
     }
 
-    /** Returns the keys in a state. It never adds a missing map, because queries run on many threads at once. */
+    /** Returns the keys of the executions in a state. It must not modify {@code byState}: queries run concurrently. */
     NavigableSet<RunKey> inState(WorkflowState state) {
         TreeMap<RunKey, ClosedEntry> entries = byState.get(state);
         return entries != null ? entries.navigableKeySet() : Collections.emptyNavigableSet();
@@ -154,7 +154,7 @@ public final class ClosedRuns extends Rows {
         return row;
     }
 
-    /** Adds an execution in the form of a command level. */
+    /** Adds a closed execution, with only the data that the given command level stores. */
     void add(RunKey key, JournalTables.Copy copy, int level) {
         add(
                 key,
@@ -286,7 +286,7 @@ public final class ClosedRuns extends Rows {
         return before - bodyBytes();
     }
 
-    /** Returns the least, by {@code order}, of the first executions of the wanted lanes, or null. */
+    /** Returns the least entry by {@code order} among the heads of the wanted lanes, or null if there is none. */
     @Nullable
     ClosedEntry first(Predicate<ClosedEntry.Lane> wanted, Comparator<ClosedEntry> order) {
         ClosedEntry least = null;

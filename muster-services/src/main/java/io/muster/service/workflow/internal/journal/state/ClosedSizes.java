@@ -78,12 +78,12 @@ final class ClosedSizes {
         return all.weight(allowance);
     }
 
-    /** Returns the counted bytes that dropping all unprotected journals and all old failures would free. */
+    /** Returns the bytes of the shard's limit that dropping all droppable journals and old failures would free. */
     long journals(long allowance) {
         return oldFailures.index + Math.min(journalBytes + oldFailures.body, Math.max(0, all.body - allowance));
     }
 
-    /** Returns whether old failures take more than a quarter of all closed executions. */
+    /** Returns whether {@code OLD_FAILURE} executions take more than a quarter of the bytes of all closed ones. */
     boolean oldFailuresAbound() {
         return 4 * oldFailures.weight(0) > all.weight(0);
     }
@@ -96,7 +96,10 @@ final class ClosedSizes {
         return all.weight(allowance) - left.weight(allowance);
     }
 
-    /** Returns the counted bytes of the failures, by type. They get the allowance first, as they are not evictable. */
+    /**
+     * Returns, by type, the bytes of failed executions that count against the shard's limit. The allowance is applied
+     * to these first, because they cannot be evicted.
+     */
     Map<String, Long> failures(long allowance) {
         long bodies = all.body - evictable.body;
         double counted = bodies <= allowance ? 0 : (double) (bodies - allowance) / bodies;

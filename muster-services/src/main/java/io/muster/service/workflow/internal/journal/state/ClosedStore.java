@@ -71,7 +71,7 @@ public final class ClosedStore {
         return allowance;
     }
 
-    /** Runs an operation on the store. After a failure the store is not reused, so that a restart rebuilds it. */
+    /** Runs an operation on the store. A failure marks the store as suspect, so that the next restart rebuilds it. */
     <T> T call(Function<BlobStore, T> operation) {
         try {
             return operation.apply(blobs());

@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 
 /**
  * Decides what a shard keeps of its closed executions. A full shard first drops journals, then evicts the executions
- * with generated keys, and then shrinks the others to receipts. Children that their parents gave up follow. Failed
- * executions stay for their retention. With the default retention they stay longer, and during that extension they are
- * evicted last, unless they crowd out the results.
+ * with generated keys, and then shrinks the others to receipts. Children that their parents gave up come next. Failed
+ * executions stay for their retention, which is extended if it is the default. During that extension they are evicted
+ * last, unless they take more than a quarter of the bytes of all closed executions.
  */
 final class Eviction implements FinishedWork {
     /** How long a result is protected from eviction, for the callers that wait for it. */

@@ -89,7 +89,7 @@ public record Execution(
     public enum Mode {
         /** It ends the wait, unless it was delivered before. */
         CANCELLABLE,
-        /** The code awaits an activity before it compensates: only a back-off ends. */
+        /** The wait is for an activity from before the compensations. A cancellation ends only its back-off. */
         DRAINING,
         /** The cancellation has no effect on the wait. */
         SHIELDED;
@@ -194,12 +194,12 @@ public record Execution(
         return compensating || retry >= 0 || cut != null;
     }
 
-    /** Returns whether a cancellation has told a run that was parked in its compensations to go on with them. */
+    /** Returns whether the run was cancelled while parked in its compensations, and must now continue them. */
     public boolean forcedToCompensate() {
         return cancel == Cancel.FORCED && compensating && cut == null;
     }
 
-    /** Returns whether a step is before the cancellation that has cut off a parked run. */
+    /** Returns whether the run was cancelled while parked, and the step is at or before that cancellation. */
     public boolean beforeCut(int slot) {
         return cut != null && slot <= cut.slot();
     }
@@ -223,7 +223,7 @@ public record Execution(
         return compensations == null ? length : Math.min(length, compensations.firstSlot());
     }
 
-    /** Returns the key of an activity or a child, given its row if it has one. */
+    /** Returns an activity's idempotency key or a child's execution key. {@code row} is the step's row, or null. */
     public String stepKey(int slot, @Nullable Slot row) {
         String kept = row == null ? null : row.keptKey();
         if (kept != null) {
@@ -231,7 +231,7 @@ public record Execution(
         }
         String key = origin.stepKey(slot, row == null ? extras().roundOf(slot) : row.round());
         boolean child = row != null && row.kind() == HistoryEntry.Kind.CHILD;
-        // Steps after a cut get a suffix, because activities without an outcome may have used their plain keys.
+        // Steps after a cut get a suffix, because an unrecorded activity may have used the key of that position.
         return cut != null && slot > cut.slot() && !child ? key + "c" : key;
     }
 

@@ -20,11 +20,11 @@ public final class FormerSteps {
 
     /** What becomes of a step if the code makes it again. */
     public enum Use {
-        /** It gets its recorded outcome. With other arguments it runs again under its key. */
+        /** The step gets its recorded outcome. With other arguments it runs again under the same idempotency key. */
         OUTCOME,
-        /** It runs again under its key. A child continues. */
+        /** The step runs again under the same idempotency key. A child continues. */
         KEY,
-        /** It is a new effect, with a new key. */
+        /** The step runs as a new effect, with a new idempotency key. */
         NONE
     }
 
@@ -61,7 +61,7 @@ public final class FormerSteps {
             boolean beforeFailure,
             boolean awaited,
             Attachments.@Nullable Checkpoint checkpoint) {
-        /** Returns a child that must end before its parent goes on, and that no later step repeats. */
+        /** Returns a former step for a child that the parent only waits for. No later step repeats it. */
         static Step onlyAwaited(int slot, Slot row, String key) {
             return new Step(slot, row.abridged(), key, Use.NONE, false, true, null);
         }

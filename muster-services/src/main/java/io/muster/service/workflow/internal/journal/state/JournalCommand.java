@@ -122,11 +122,14 @@ public sealed interface JournalCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Retry(RunKey key, int slot) implements JournalCommand {}
 
-    /** Like a retry from a position, but all steps from there on get new keys. */
+    /** Like a retry from a position, but all steps from there on get new idempotency keys. */
     @Added(level = Levels.EVICTION)
     record RetryAnew(RunKey key, int slot) implements JournalCommand {}
 
-    /** Adds what a retry must know to an execution that closed below command level 4, unless it has changed since. */
+    /**
+     * Stores the undone steps and the retry point of an execution that closed below command level 4. It has no effect
+     * if the execution has changed since the log time {@code updated}.
+     */
     @Added(level = Levels.EVICTION)
     record Explain(RunKey key, long updated, Extras.Compensations compensations, Extras.@Nullable RetryPoint retryPoint)
             implements JournalCommand {}
@@ -191,7 +194,7 @@ public sealed interface JournalCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record FindChild(RunKey key, Origin.Parent parent, long inputHash, boolean cancelled) implements JournalCommand {}
 
-    /** A command of the leader that replays a run. It carries the status text if that has changed. */
+    /** Records the progress of a run for the leader that replays it. {@code status} is null if it has not changed. */
     record Advance(
             long serial,
             @Nullable String status,
@@ -225,15 +228,15 @@ public sealed interface JournalCommand {
             Extras.@Nullable Compensations compensations,
             Extras.@Nullable RetryPoint retryPoint) {}
 
-    /** The results of pure steps that the code has used before a command, and the run's retry count then. */
+    /** The uncommitted results of pure steps that precede a command, and the round in which the code used them. */
     record PureSteps(int round, List<Attempted> steps) {}
 
     /** How long an attempt has taken, and where. */
     record Timing(long millis, String node) {}
 
-    /** What a run has done. */
+    /** The change that an {@code Advance} command records for a run. */
     sealed interface Progress {
-        /** Returns the form that command level 1 has. */
+        /** Returns this progress without the details that command level 1 does not store, such as stack traces. */
         default Progress withoutDetails() {
             return this;
         }
@@ -359,10 +362,13 @@ public sealed interface JournalCommand {
     /** The code waits for a step; {@code busy} tells that activities run meanwhile. */
     record Wait(int slot, Execution.Mode mode, boolean busy) implements Progress {}
 
-    /** Tells what stalls the run; with an empty text it only carries the status. */
+    /** Records why the run makes no progress. With an empty text, the command only carries the status text. */
     record Note(String stall) implements Progress {}
 
-    /** Like {@code Note}, for an attempt that has not begun. It is no proof that the run does not crash the JVM. */
+    /**
+     * Like {@code Note}, for an attempt that waits for a permit. Unlike a note, it does not mark the run as having run
+     * under this leader without crashing the JVM.
+     */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Queued(String stall) implements Progress {}
 

@@ -45,9 +45,9 @@ public final class JournalQueries {
             @Added(level = Levels.EVICTION) @Nullable String idempotencyKey) {}
 
     /**
-     * What decides whether a signal has room.
+     * What a sender must know to decide whether an execution has room for a signal.
      *
-     * @param bounded false if the execution is closed or awaits this signal
+     * @param bounded whether the limits apply; false if the execution is closed or awaits this signal
      */
     public record SignalRoom(
             UUID runId,
@@ -73,10 +73,10 @@ public final class JournalQueries {
             SortedMap<Integer, Attachments.Checkpoint> checkpoints,
             List<String> sensitive) {}
 
-    /** Asks for a published value. With {@code waits}, it must be final or differ from the known one. */
+    /** Asks for a published value. With {@code waits}, the result is null until the value changes or is final. */
     public record ValueOf(RunKey key, String name, @Nullable Bytes known, boolean waits) {}
 
-    /** Asks for a request. With {@code waits}, it must have an answer or its execution must be closed. */
+    /** Asks for a request. With {@code waits}, the result is null until it is answered or its execution closes. */
     public record RequestOf(RunKey key, String id, boolean waits) {}
 
     /** A request, or null if it is not known; and whether its execution can still answer. */

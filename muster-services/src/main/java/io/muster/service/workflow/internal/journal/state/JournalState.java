@@ -129,7 +129,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                         yield JournalReply.OK;
                     }
                 };
-        // From command level 4 on, the shard evicts after the commands of all parts.
+        // Only below command level 4. From that level on, the shard itself evicts after each command of any part.
         for (int i = 0;
                 context.level() < Levels.EVICTION && i < DROPS_PER_ENTRY && tables.closed.droppable() && context.full();
                 i++) {
@@ -150,7 +150,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                     ? JournalReply.CLOSED
                     : JournalReply.UNKNOWN;
         }
-        // The stored key, so that the indexes do not keep a copy from each command.
+        // Uses the stored key instance, so that the indexes do not retain a copy of the key from each command.
         RunEdit edit = new RunEdit(tables, context, Objects.requireNonNull(tables.keyOf(run.serial())), run);
         change.accept(edit);
         edit.save();
@@ -323,7 +323,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         ScheduleRef schedule =
                 start.launch() == null ? null : start.launch().given().schedule();
         if (schedule != null && (taken.owner().state().closed() || !schedule.equals(taken.schedule()))) {
-            // Tells the schedule now, because no later end of the existing execution would tell it.
+            // Reports the run to its schedule as ended now, because the existing execution will never report to it.
             tables.schedules.ended(schedule, start.key(), context);
         }
         return reply;

@@ -95,7 +95,7 @@ public final class JournalTables {
             Execution execution,
             Map<Integer, Slot> slots,
             @Added(level = Levels.JOBS_AND_RETRIES) Attachments.@Nullable Kept attached) {
-        /** Returns this copy with what a replay has found out about it. */
+        /** Returns this copy with the compensations and the retry point that a dry replay has reconstructed. */
         public Copy explained(JournalCommand.Explain by) {
             return new Copy(
                     execution.withExtras(execution.extras().with(by.compensations(), by.retryPoint())),
@@ -108,12 +108,12 @@ public final class JournalTables {
             return execution.state().closed() && execution.length() > 0 && slots.isEmpty();
         }
 
-        /** Returns the description and the result of a closed execution. */
+        /** Returns a copy of a closed execution without its journal, input, fault and attachments. */
         Copy withoutJournal() {
             return new Copy(execution.withoutDetails(), Map.of(), null);
         }
 
-        /** Returns what a full shard keeps of a closed execution at first, from command level 4 on. */
+        /** Like {@code withoutJournal}, but keeps the requests and published values. Used from command level 4 on. */
         Copy slim() {
             return new Copy(execution.withoutDetails(), Map.of(), kept().forCallers());
         }
@@ -185,7 +185,7 @@ public final class JournalTables {
         }
     }
 
-    /** Returns the keys in a state. It never adds a missing set, because queries run on many threads at once. */
+    /** Returns the keys of the executions in a state. It must not modify {@code byState}: queries run concurrently. */
     private NavigableSet<RunKey> inState(WorkflowState state) {
         if (state.closed()) {
             return closed.inState(state);
@@ -255,7 +255,7 @@ public final class JournalTables {
         scheduleExpiry();
     }
 
-    /** Moves the journal and the attachments of a closed execution back. The caller must store its row. */
+    /** Moves a closed execution's journal and attachments back to the open tables. The caller must store its row. */
     void reopen(RunKey key, Copy copy) {
         closed.delete(key);
         copy.slots()

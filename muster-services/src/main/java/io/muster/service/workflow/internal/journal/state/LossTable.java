@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public final class LossTable {
     private static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
 
-    /** The number of rows from which further losses of a workflow type share one row. */
+    /** The table size at which executions stop getting their own rows. Further losses share a row per workflow type. */
     private static final int ROWS_MAX = 100;
 
     private final Table<Key, Row> rows;

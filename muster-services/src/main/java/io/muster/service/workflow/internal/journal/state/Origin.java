@@ -50,7 +50,7 @@ public record Origin(
             return level >= Levels.EVICTION ? this : new Spec(version, retention, input);
         }
 
-        /** Returns what a workflow declares, with an input. */
+        /** Returns a specification with the given input and the version, retention and key window of a workflow. */
         public static Spec of(WorkflowType type, Bytes input) {
             return new Spec(type.options().version(), type.options().retention().toMillis(), input, type.keyWindow());
         }

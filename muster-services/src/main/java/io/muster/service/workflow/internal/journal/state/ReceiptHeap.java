@@ -108,7 +108,7 @@ final class ReceiptHeap {
         return removed;
     }
 
-    /** Frees a cell, and moves up the later cells whose probes pass it. */
+    /** Frees an index cell, and shifts later cells back so that linear probing still finds them. */
     private void free(int cell) {
         int mask = index.length - 1;
         int gap = cell;

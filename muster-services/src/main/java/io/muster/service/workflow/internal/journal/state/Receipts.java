@@ -21,11 +21,12 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@linkplain Receipt receipts} of one shard, by type. Each is six numbers: its times and its state, 128 bits of
- * the SHA-256 of its key, its run id and the hash of its input. The first number has the second of the expiry in its
- * upper 34 bits, then 28 bits for the seconds from the end to the expiry, and 2 bits for the state.
+ * The {@linkplain Receipt receipts} of one shard, by workflow type. Each receipt is six longs: one for its times and
+ * its state, two for 128 bits of the SHA-256 of its execution key, two for its run id, and one for the hash of its
+ * input. The first has the second of the expiry in its upper 34 bits, then 28 bits for the seconds from the execution's
+ * end to the expiry, and 2 bits for the state.
  *
- * <p>The key of a signal that came with a start has a second receipt, with the same run id.
+ * <p>If a signal came with the start, its idempotency key has a second receipt, with the same run id.
  */
 final class Receipts extends Rows {
     /** The heap bytes of a receipt: 48 for its numbers, and 5 to 16 for its cells in the index. */
@@ -54,7 +55,7 @@ final class Receipts extends Rows {
                 .asLongBuffer();
     }
 
-    /** Keeps the key of a closed execution until a time. */
+    /** Adds a receipt that keeps the key of a closed execution taken until the log time {@code until}. */
     void add(RunKey key, Execution run, long until) {
         long second = Math.ceilDiv(until, 1000);
         long window = Math.min(WINDOW_MAX, second - run.updated() / 1000);

@@ -55,7 +55,7 @@ public final class RetryPlan {
         this.cutAt = Math.min(latestCut, Math.min(chosen >= 0 ? chosen : point.calls(), undoneFrom));
     }
 
-    /** Returns the plan for a child that has not completed, or that gets another input and so begins at its top. */
+    /** Returns the plan for continuing a child. With {@code otherInput}, all its steps leave the journal. */
     public static RetryPlan ofChild(JournalTables.Copy copy, boolean otherInput) {
         Execution.Cut cut = copy.execution().cut();
         return new RetryPlan(copy, FROM_FAILURE, false, otherInput ? 0 : cut == null ? Integer.MAX_VALUE : cut.from());
@@ -152,7 +152,7 @@ public final class RetryPlan {
                 && (row.mark() == Slot.Mark.WITHDRAWN || row.mark() == Slot.Mark.CANCEL_SENT);
     }
 
-    /** Returns whether a step has failed or was given up at the end, and not by a decision of the code. */
+    /** Returns whether a step has failed, or was cancelled other than by the code, for example when the run ended. */
     private static boolean failed(@Nullable Slot row) {
         if (row == null || row.kind() == HistoryEntry.Kind.CANCEL || row.kind() == HistoryEntry.Kind.SIGNAL) {
             return false;
@@ -214,7 +214,7 @@ public final class RetryPlan {
         return isChosen(slot) && (anew || succeeded);
     }
 
-    /** Returns the former steps of earlier retries that the code has not reached since, and that still count. */
+    /** Returns the former steps of earlier retries that the code has not reached since, and that this retry keeps. */
     public List<FormerSteps.Step> unreached() {
         return copy.kept().forRetry().former().stream()
                 .filter(step -> step.awaited()

@@ -21,7 +21,7 @@ record RunCancellation(RunEdit run) {
             run.cancel = Execution.Cancel.REQUESTED;
             run.resume();
         } else if (run.atLevel4() && run.state == WorkflowState.PARKED && run.compensating && run.retry < 0) {
-            // The code may have stopped on its way to the compensations that have begun.
+            // Forces the cancellation, as the replay may stop again before it reaches the unfinished compensations.
             run.cancel = Execution.Cancel.FORCED;
             run.resume();
         } else if (run.cancel == Execution.Cancel.NONE) {
@@ -73,7 +73,7 @@ record RunCancellation(RunEdit run) {
         return mode == Execution.Mode.CANCELLABLE && run.cancel.pending();
     }
 
-    /** Ends the current wait if a cancellation applies to it. The code never waits here for a running activity. */
+    /** Ends the current wait if a cancellation applies to it. A recorded wait is never for a running attempt. */
     void cancelWait() {
         Execution.Await current = run.await;
         if (current == null) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A working copy of an execution's row. Its methods change the journal and keep the row consistent with it. */
 final class RunEdit {
-    /** Dropping a result of at most this size would save nothing. */
+    /** The largest result that a full journal still stores, because dropping it would save nothing. */
     private static final int SMALL_RESULT = 256;
 
     final JournalTables tables;
@@ -82,7 +82,7 @@ final class RunEdit {
         extras = before.extras();
     }
 
-    /** Returns whether the shard has reached command level 2. Earlier entries must be applied as they were. */
+    /** Returns whether the shard has reached command level 2. Entries of level 1 must keep their original effect. */
     boolean atLevel2() {
         return context.level() >= Levels.JOBS_AND_RETRIES;
     }
@@ -248,7 +248,7 @@ final class RunEdit {
         context.send(context.locate(other.type(), other.key()), command);
     }
 
-    /** Returns a step of this run as its child knows it. */
+    /** Returns the reference by which a child reports its end to the given step of this run. */
     Origin.Parent asParent(int slot, Slot row) {
         return new Origin.Parent(context.shard(), origin.serial(), slot, row.round());
     }

@@ -3,7 +3,7 @@ package io.muster.service.workflow.internal.journal.state;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** The identity of an execution. Lists are in this order. */
+/** The identity of an execution. Its natural order, by type and then key, is the order of execution lists. */
 public record RunKey(String type, String key) implements Comparable<RunKey> {
     @Override
     public int compareTo(RunKey other) {

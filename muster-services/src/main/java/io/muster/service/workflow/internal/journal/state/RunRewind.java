@@ -28,7 +28,7 @@ record RunRewind(RunEdit run) {
         return run.startedWith() == null ? "no longer has its first input: delete it, and start it again" : null;
     }
 
-    /** Takes out the steps that the code must make again. */
+    /** Removes from the journal the steps that the code must make again, and begins the next round. */
     void retry(RetryPlan plan) {
         Execution was = run.row();
         List<Integer> again = plan.takenOut();
@@ -63,7 +63,7 @@ record RunRewind(RunEdit run) {
     void continueChild(JournalTables.Copy copy, JournalCommand.ContinueChild call, boolean otherInput) {
         run.origin = run.origin.withParent(call.parent());
         if (otherInput && run.origin.generation() > 0) {
-            // The child has continued as new, so the steps of its first run are no longer known.
+            // Restarts the child: it has continued as new, so the steps of its first run are no longer known.
             restart(0);
         } else {
             retry(RetryPlan.ofChild(copy, otherInput));

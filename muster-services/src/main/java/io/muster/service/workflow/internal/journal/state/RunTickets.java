@@ -37,7 +37,7 @@ public record RunTickets(RunEdit run) {
         return admission == null || admission.order() == 0 || delayed ? run.origin.begun() * 1000 : admission.order();
     }
 
-    /** Requests a queue permit when the start delay ends. No workflow code runs until it is granted. */
+    /** Requests the queue permit that the execution needs, if any. No workflow code runs until it is granted. */
     void awaitFirstPermit(long order) {
         Admission admission = admission();
         if (admission != null
@@ -87,7 +87,7 @@ public record RunTickets(RunEdit run) {
             return;
         }
         TicketTable.Ticket used = find(slot);
-        // A job that a leader without its code has taken out of the queue returns to its place.
+        // A job regains its original place if a leader that lacked its code has taken it out of the queue.
         boolean firstOfJob = run.extras.given().isJob() && row.attempts() == 0 && run.extras.round() == 0;
         long order = used != null ? used.order() : firstOfJob ? orderOfStart() : run.now * 1000;
         release(slot);
@@ -101,7 +101,7 @@ public record RunTickets(RunEdit run) {
                 : row;
     }
 
-    /** Prepares the step of a ticket that has got its permit, and returns whether it is an activity with a row. */
+    /** Adds the time spent waiting for a permit to the step's trace. Returns whether the step has a row. */
     boolean granted(int step) {
         Slot row = run.slot(step);
         if (row != null) {

@@ -93,7 +93,7 @@ final class SearchIndex {
                 .toList();
     }
 
-    /** Returns the first matches after the cursor. Of several attributes it walks the rarest, and tests the others. */
+    /** Returns the first matches after the cursor. It scans the index of the rarest attribute, and tests the others. */
     List<RunKey> find(WorkflowSearch search, int max) {
         SearchPages.Position position = SearchPages.after(search);
         Item after = new Item(position.started(), new RunKey(position.type(), position.key()), search.attributes());

@@ -48,7 +48,7 @@ public record Slot(
 
     /** What else a later command must know of a step. */
     public enum Mark {
-        /** A wait for a signal has ended in the entry that began it. */
+        /** The wait for a signal did not block: it ended in the same log entry that began it. */
         IMMEDIATE,
         /** The code has given up this timer or activity. */
         WITHDRAWN,
@@ -61,7 +61,7 @@ public record Slot(
         /** An earlier leader may have begun the attempt that waits for a permit, so it must get an outcome. */
         IN_DOUBT,
         /**
-         * A pure step, whose result the code has used before its commit, and so without a log time. Since command level
+         * A pure step. The code used its result before the commit, and so saw no log time for it. Since command level
          * 3.
          */
         PURE
@@ -135,7 +135,7 @@ public record Slot(
         return phase == Phase.FAILED && fault != null && fault.type().equals(JOURNAL_FULL);
     }
 
-    /** Returns whether this is an activity that waits, and that can end without a further attempt. */
+    /** Returns whether this activity waits for a retry or a permit, and can be cancelled without another attempt. */
     boolean waitsIdly() {
         return phase == Phase.BACKOFF && mark != Mark.IN_DOUBT;
     }
@@ -150,13 +150,13 @@ public record Slot(
         return trace == null ? 0 : trace.round();
     }
 
-    /** Returns the key that this step has kept through a retry, or null. */
+    /** Returns the idempotency key or child key that this step has taken over from a former step, or null. */
     @Nullable
     String keptKey() {
         return trace == null ? null : trace.key();
     }
 
-    /** Returns whether this step has succeeded under its key before a retry gave it other arguments. */
+    /** Returns whether this step had succeeded under the same idempotency key before a retry changed its arguments. */
     public boolean succeededBefore() {
         return trace != null && trace.succeededBefore();
     }

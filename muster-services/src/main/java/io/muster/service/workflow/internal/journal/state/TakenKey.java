@@ -5,7 +5,8 @@ import io.muster.service.workflow.WorkflowState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The execution that already has the key of a start. Its receipt gives the same reply after its eviction.
+ * The execution that already has the key of a start. The reply to the start is the same whether that execution still
+ * exists or only its receipt remains.
  *
  * @param owner that execution
  * @param sameSignal whether it was started with the signal that the start brings

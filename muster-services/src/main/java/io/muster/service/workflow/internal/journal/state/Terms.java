@@ -25,7 +25,7 @@ record Terms(Rank rank, long retention, long keyWindow) {
         GIVEN_UP,
         /** A failed execution, which is never evicted. */
         FAILURE,
-        /** A failure that has outlasted the default retention. It gives way to new work. Since command level 5. */
+        /** A failure that has outlasted the default retention. A full shard may evict it. Since command level 5. */
         OLD_FAILURE
     }
 

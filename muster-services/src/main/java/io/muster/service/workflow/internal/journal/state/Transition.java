@@ -272,7 +272,7 @@ record Transition(RunEdit run) {
         cancellation().cancelWait();
     }
 
-    /** Returns false, and changes nothing, if the signal would have to wait in a full buffer. */
+    /** Delivers or buffers a signal. Returns false, and changes nothing, if it needs the buffer and that is full. */
     boolean signal(String name, Bytes value) {
         int awaited = run.await == null ? -1 : run.await.slot();
         Slot row = run.slot(awaited);

@@ -44,7 +44,10 @@ final class ActivityRun {
     private static final ExponentialBackoff STALL =
             ExponentialBackoff.doubling(Duration.ofMillis(50), Duration.ofSeconds(2));
 
-    /** The note of a fenced SQL step. If a later leader exists, writing it fails, which ends this leader's work. */
+    /**
+     * The stall reason of an SQL step that the database has refused because of its fencing token. If a later leader
+     * exists, writing this reason fails, which ends this leader's work.
+     */
     private static final String FENCED = "muster_fence has a higher token for this shard than its leader."
             + " Give each cluster on this database its own muster.cluster.name, and delete the row";
 
@@ -171,7 +174,7 @@ final class ActivityRun {
         return since != null && host.nanoTime() - since >= NOTABLE_WAIT.toNanos();
     }
 
-    /** Returns the row of a result that has not been written, or null. */
+    /** Returns the row of a pure step whose result is held back for a later log entry, or null. */
     @Nullable
     Slot held() {
         return held;
@@ -319,13 +322,13 @@ final class ActivityRun {
             return new SqlSteps.Failed(e);
         } catch (Throwable e) {
             Thread.interrupted();
-            // On a simulated node that has crashed, this throws again.
+            // On a simulated node that has crashed, the sleep throws, so the crash is not blamed on the activity.
             host.sleep(Duration.ZERO);
             return new SqlSteps.Failed(e);
         }
     }
 
-    /** Looks up an SQL step that has committed before, and never reruns it, even if its row has been swept. */
+    /** Looks up an SQL step that has committed before, and never reruns it, even if its database record is gone. */
     private SqlSteps.Result withoutRepeating(SqlSteps.Step sqlStep) {
         AtomicBoolean swept = new AtomicBoolean();
         SqlSteps.Result result = worker.engine().sql().run(sqlStep, connection -> {

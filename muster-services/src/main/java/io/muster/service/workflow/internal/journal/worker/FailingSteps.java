@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the activities of one shard that keep failing. Their age is in the journal, so it outlasts a leader. */
+/** Finds the activities of one shard that keep failing. The journal tells since when, even after a leader change. */
 final class FailingSteps {
     /** The most activities examined, which bounds the duration of the shard read. */
     private static final int EXAMINED_MAX = 1000;

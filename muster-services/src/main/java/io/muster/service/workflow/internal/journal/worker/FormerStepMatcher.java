@@ -17,9 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the former step that a call repeats, for one replay. A step is recognized by its name and its arguments,
- * wherever it is now. With other arguments it is recognized only in its position, and only if the code had made it
- * before it saw the failure: a call in the place of a {@code catch} block is another effect, whatever its name.
+ * Finds the former step that a call repeats, for one replay. A step is recognized by its name and its arguments, at any
+ * position. With other arguments it is recognized only at the same position, and only if the code had made it before it
+ * saw the failure. A later step belonged to a {@code catch} block, so a new call at its position is a different effect,
+ * even if it has the same name.
  */
 final class FormerStepMatcher {
     private final Map<Place, Deque<FormerSteps.Step>> byPlace = new HashMap<>();

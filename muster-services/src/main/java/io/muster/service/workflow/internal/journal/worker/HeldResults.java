@@ -34,7 +34,7 @@ final class HeldResults {
                 + (step.arguments() == null ? 0 : step.arguments().weight());
     }
 
-    /** Returns false, and holds nothing, if the results might no longer fit one command. */
+    /** Holds a result for a later command. Returns false instead if all held results might not fit one command. */
     synchronized boolean hold(JournalCommand.Attempted step) {
         if (bytes + size(step) > limit) {
             return false;

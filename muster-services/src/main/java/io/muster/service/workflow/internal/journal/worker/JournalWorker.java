@@ -212,7 +212,7 @@ public final class JournalWorker implements PartWorker {
         return leader.accepting();
     }
 
-    /** Returns whether a waiting run may keep its thread beyond that moment. */
+    /** Returns whether a waiting run may keep its thread for a long wait, because its journal is costly to replay. */
     boolean mayStay(Execution run) {
         return leader.accepting() && residents.keep(run.serial(), run.length(), run.bytes());
     }

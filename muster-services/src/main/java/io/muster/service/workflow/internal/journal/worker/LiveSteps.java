@@ -47,7 +47,7 @@ final class LiveSteps extends ReplaySteps {
     /** How long a thread waits for timers, signals or children before it is unwound. */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
-    /** How long a new status or a published value waits for an entry to carry it. */
+    /** How long a new status or published value waits for another command to carry it, before it is written alone. */
     private static final Duration STATUS_DELAY = Duration.ofMillis(100);
 
     private final JournalWorker worker;
@@ -60,13 +60,13 @@ final class LiveSteps extends ReplaySteps {
     private final Map<Integer, Call> open = new HashMap<>();
     private final Set<Integer> unstarted = new TreeSet<>();
     private final RunningAttempts running = new RunningAttempts();
-    /** The steps that the code has given up, until the journal says so. */
+    /** The steps that the code has withdrawn, and whose withdrawal is not yet in the journal. */
     private final Set<Integer> withdrawn = new TreeSet<>();
 
     /** The values that the code has published in this replay, until the writer has them. */
     private final Map<String, Bytes> published = new HashMap<>();
 
-    /** When the writer's published values need an entry of their own. */
+    /** The {@code nanoTime} at which pending published values are written in a command of their own. */
     private long valuesDue;
 
     private long nextPermitNote;
@@ -76,13 +76,13 @@ final class LiveSteps extends ReplaySteps {
     /** Whether this replay is past the point that any earlier leader reached, so none began its next activity. */
     private boolean ahead;
 
-    /** Whether an attempt has been sent to its queue since the latest look at the journal. */
+    /** Whether the current pass of {@code await} has queued an attempt, so that the journal must be read again. */
     private boolean enqueued;
 
     private boolean stalled;
     private boolean warned;
 
-    /** The latest look at the journal, until this thread writes or waits. */
+    /** The cached result of the latest journal read. It is cleared when this thread writes or waits. */
     private @Nullable RunView latest;
 
     private record Call(ActivityType type, Bytes arguments) {}
@@ -516,14 +516,14 @@ final class LiveSteps extends ReplaySteps {
         stalled = true;
         String text = lacking + " on node '" + leader.node().id() + "'";
         if (!text.equals(execution.stall())) {
-            // The journal may not have matched yet, so no activity may start.
+            // Drops the unstarted activities, because none may start before the code has matched the whole journal.
             unstarted.clear();
             add(new JournalCommand.Note(text));
         }
         return suspend();
     }
 
-    /** Returns whether the run lacks something, so that an immediate replay would be in vain. */
+    /** Returns whether the replay has stopped because this node lacks something, so repeating it now is useless. */
     boolean stalled() {
         return stalled;
     }

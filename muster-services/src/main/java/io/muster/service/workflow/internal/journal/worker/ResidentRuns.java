@@ -22,8 +22,8 @@ public final class ResidentRuns {
     private record Resident(long serial, int steps, long bytes) {}
 
     /**
-     * Returns whether a run may keep its thread. It may displace runs with fewer steps, which find out at their next
-     * call.
+     * Returns whether a run may keep its thread. It may displace runs with fewer steps, which give up their threads
+     * when this method next returns false for them.
      */
     synchronized boolean keep(long serial, int steps, long journalBytes) {
         release(serial);

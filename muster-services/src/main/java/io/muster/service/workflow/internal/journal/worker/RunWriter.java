@@ -50,7 +50,7 @@ final class RunWriter {
         status = text;
     }
 
-    /** Sets a value that the next entry of the run's thread carries. */
+    /** Stores a published value, to be written with the next command of the run's own thread. */
     synchronized void publish(String name, Bytes value) {
         unwritten.put(name, value);
     }
@@ -61,8 +61,8 @@ final class RunWriter {
     }
 
     /**
-     * Returns whether the log must learn that the compensations begin, before one has an effect. Otherwise a
-     * cancellation after a crash could make that compensation again in another position, with another key.
+     * Returns whether the start of the compensations must still be written, before any of them has an effect. Otherwise
+     * a cancellation after a crash could repeat a compensation at another position, with another idempotency key.
      */
     boolean beginsCompensations() {
         return compensations != null && !storedCompensating && leader.level() >= Levels.JOBS_AND_RETRIES;
@@ -72,7 +72,7 @@ final class RunWriter {
         retryPoint = point;
     }
 
-    /** Returns whether the status, a published value or a held result waits for an entry. */
+    /** Returns whether a changed status, a published value or a held result has yet to be written. */
     synchronized boolean statusChanged() {
         return !status.equals(storedStatus) || hasValues() || !results.isEmpty();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class RunningAttempts {
     private final Map<Integer, ActivityRun> running = new TreeMap<>();
 
-    /** Why attempts have not run. The run is parked once it depends on one of them. */
+    /** By position, why an attempt was refused. The run is parked once it depends on such an attempt. */
     private final TreeMap<Integer, String> refusals = new TreeMap<>();
 
     private int heldAt = -1;
@@ -56,7 +56,7 @@ final class RunningAttempts {
                 : own;
     }
 
-    /** Returns the row of the latest pure step, if it is at this position and has finished without an entry. */
+    /** Returns the row of the latest pure step whose result is held back, if it is at this position; otherwise null. */
     @Nullable
     Slot held(int slot) {
         return slot == heldAt ? held : null;

@@ -47,7 +47,7 @@ final class UnrunnableRuns {
 
     void reportLackOfCode(JournalTables tables, RunKey key, Execution run) {
         int version = run.origin().spec().version();
-        // A run that has nothing to do yet is no reason to move its shard.
+        // Only a running execution names its shard: one that merely waits is no reason to move the shard.
         String place = run.state() == WorkflowState.RUNNING ? shard : "";
         waiting.report(
                 name(key),
@@ -85,8 +85,8 @@ final class UnrunnableRuns {
     }
 
     /**
-     * Returns whether a cancelled run closes, although this node can run nothing of it. One that may have something to
-     * compensate goes on waiting, until its code returns or an operator terminates it.
+     * Returns whether a cancelled run is closed without running its code, which no member has. A run that may have
+     * something to compensate keeps waiting, until its code is deployed again or an operator terminates it.
      */
     boolean endsWithoutCode(JournalTables tables, RunKey key, Execution run) {
         return cancelled(key, run) && !tables.hasEffects(run);
