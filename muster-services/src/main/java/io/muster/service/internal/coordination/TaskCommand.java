@@ -27,8 +27,9 @@ public sealed interface TaskCommand extends CoordinationCommand {
     record Declare(String name, long token, String times) implements Fenced {}
 
     /**
-     * Like {@link Declare}, and also stores from which time the next occurrence is computed. If {@code times} has
-     * changed, the new times apply from {@code since}. The holder has recorded the former occurrences up to then.
+     * Like {@link Declare}, and also stores {@code fromEnd}: whether the next occurrence is computed from the end of
+     * the last run. If {@code times} has changed, the new times apply from {@code since}. The holder has recorded the
+     * occurrences of the old times up to then.
      */
     @Added(level = Levels.RATES_AND_TASKS)
     record Redeclare(String name, long token, String times, boolean fromEnd, long since) implements Fenced {}

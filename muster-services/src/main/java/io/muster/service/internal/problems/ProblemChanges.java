@@ -27,18 +27,23 @@ public final class ProblemChanges {
 
     private record Tracked(Problem problem, long firstSeen, long lastSeen, boolean posted) {}
 
-    /** Creates the record of a node that has posted nothing. */
+    /**
+     * Creates the tracker for a node. {@code lasting} is how long a problem must be present or absent before it is
+     * posted.
+     */
     public ProblemChanges(String node, Duration lasting) {
         this.node = node;
         this.lastingNanos = lasting.toNanos();
     }
 
-    /** Returns what to post, given the view at a monotonic time. */
+    /** Returns the changes to post, given the cluster's problems at the monotonic time {@code now}. */
     public List<Change> update(ProblemMonitor.View view, long now) {
         return update(view, now, problem -> false);
     }
 
-    /** Like the other {@code update}, and holds back the problems that are expected. */
+    /**
+     * Like the other {@code update}, but delays an {@code expected} problem until it has lasted longer than a restart.
+     */
     public List<Change> update(ProblemMonitor.View view, long now, Predicate<Problem> expected) {
         List<Change> changes = new ArrayList<>();
         for (Problem problem : view.problems()) {
@@ -74,7 +79,7 @@ public final class ProblemChanges {
                 .count();
     }
 
-    /** Makes the problems of a view due again, because the receiver may have missed them. */
+    /** Marks the problems of a view as not yet posted, because the webhook's receiver may have missed them. */
     public void repost(ProblemMonitor.View view) {
         view.problems()
                 .forEach(problem -> tracked.computeIfPresent(
@@ -83,8 +88,8 @@ public final class ProblemChanges {
     }
 
     /**
-     * Returns whether this node posts a problem. A node with a webhook posts its own problems, and the one with the
-     * lowest id also posts all others.
+     * Returns whether this node posts a problem. Each node with a webhook posts its own problems. The one with the
+     * lowest id also posts those of the cluster and of nodes without a webhook.
      */
     private boolean isPoster(Problem problem, Set<String> posters) {
         return node.equals(posters.contains(problem.node()) ? problem.node() : Collections.min(posters));

@@ -35,12 +35,15 @@ public enum ProblemKind {
         this.critical = critical;
     }
 
-    /** Returns the name in JSON and in metrics, which is also the anchor of the remedy. */
+    /** Returns the kind's name in JSON and in metrics, which is also the anchor of its section in problems.md. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Returns a problem of one node. Its cause is a message of Muster, whose paths only administrators see. */
+    /**
+     * Returns a problem of one node, with {@code message} as its cause. Only administrators see file paths in the
+     * message.
+     */
     public Problem onNode(String node, String subject, String message) {
         String cause = Redaction.withoutPaths(message);
         return create(node, subject, cause, 1, cause.equals(message) ? "" : message);

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class ProblemMonitor {
     private static final String TOPIC = "muster.problems";
 
-    /** The topic on which a node with the management API tells the status of a group. Every release has it. */
+    /**
+     * The request topic on which a node with the management API reports a group's status. Every Muster version has it.
+     */
     public static final String STATUS_TOPIC = "muster.management.status";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -42,7 +44,7 @@ public final class ProblemMonitor {
     private final Examination examination;
     private volatile @Nullable Counts counts;
 
-    /** The answer of a member; {@code posts} tells that it has a webhook. */
+    /** One member's findings. {@code posts} is true if that member has a webhook. */
     public record Report(boolean posts, List<Findings.Scope> scopes) {}
 
     /** All problems, and the members with a webhook that have contributed. */

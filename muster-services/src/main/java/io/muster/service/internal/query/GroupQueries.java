@@ -41,7 +41,10 @@ public final class GroupQueries<S> {
     private static final Duration RETRY_AFTER = Duration.ofMillis(25);
     private static final Duration BETWEEN_POLLS = Duration.ofMillis(250);
 
-    /** The size of the pool of the services, which also sends transient messages and answers management requests. */
+    /**
+     * The size of the services' shared thread pool, which also sends transient messages and answers management
+     * requests.
+     */
     private static final int POOL_THREADS = 32;
 
     private static final int CHUNK_BYTES = 256 << 10;
@@ -58,7 +61,7 @@ public final class GroupQueries<S> {
     private final Map<String, GroupQuery<S, ?, ?>> served = new ConcurrentHashMap<>();
     private final AtomicInteger longPolls = new AtomicInteger();
     private final Semaphore pooled;
-    // Guarded by this object.
+    // The large results that callers are still fetching in chunks, by result number. Guarded by this object.
     private final Map<Long, Kept> kept = new LinkedHashMap<>();
     private long lastKept;
 
@@ -85,7 +88,10 @@ public final class GroupQueries<S> {
         /** Runs a query on this node's replica. */
         <T extends @Nullable Object> T read(Address group, Consistency level, Function<S, T> query);
 
-        /** Repeats a query on this node's replica, after each change for a key, until it has a result. */
+        /**
+         * Runs a query on this node's replica, and again after each change signaled for {@code key}, until it has a
+         * result.
+         */
         <T> Optional<T> await(Address group, Object key, Duration limit, Function<S, @Nullable T> query)
                 throws InterruptedException;
 
@@ -95,7 +101,9 @@ public final class GroupQueries<S> {
 
     sealed interface Request {}
 
-    /** Runs a query; with a wait, until its result is not null. */
+    /**
+     * Asks to run a query. If {@code waitMillis} is positive, the leader waits up to that long for a non-null result.
+     */
     record Ask(Address shard, String query, Bytes argument, boolean linearizable, long waitMillis) implements Request {}
 
     /** Fetches the next chunk of a large result. */
@@ -103,7 +111,10 @@ public final class GroupQueries<S> {
 
     sealed interface Response {}
 
-    /** A part of the encoded result; {@code result} is 0 in the last one. */
+    /**
+     * A part of the encoded result. {@code result} is the number under which the rest is fetched, or 0 in the last
+     * part.
+     */
     record Chunk(Bytes bytes, long result) implements Response {}
 
     record Refused(String reason) implements Response {}
@@ -124,7 +135,7 @@ public final class GroupQueries<S> {
         this.pooled = new Semaphore(POOL_THREADS * longPollsMax / Requests.OPEN_MAX);
         this.node = node;
         this.host = node.host();
-        // Numbers start from the clock, so that a late request for an earlier process's result matches none.
+        // Result numbers start from the clock, so that a late request for a result of an earlier process matches none.
         this.lastKept = host.clock().millis() << 16;
     }
 
@@ -158,7 +169,7 @@ public final class GroupQueries<S> {
         });
     }
 
-    /** Answers a query for other nodes. */
+    /** Registers a query, so that other nodes can send it to this one. */
     public void serve(GroupQuery<S, ?, ?> query) {
         served.put(query.name(), query);
     }
@@ -205,7 +216,7 @@ public final class GroupQueries<S> {
         return new CallInterruptedException("a read", null);
     }
 
-    /** Waits until a query returns a value, and returns empty at the limit. */
+    /** Waits until a query returns a non-null value, and returns empty if {@code limit} passes first. */
     public <A, T> Optional<T> await(Address group, GroupQuery<S, A, T> query, A argument, Duration limit)
             throws InterruptedException {
         long deadline = Waits.deadline(host, limit);

@@ -26,13 +26,16 @@ public record GroupQuery<S, A, T>(
         BiFunction<S, A, @Nullable T> query,
         Function<A, Object> keys) {
 
-    /** Declares a query whose waiting callers have the argument as their key. */
+    /** Declares a query. A caller that waits for its result is woken by changes whose key equals the argument. */
     public static <S, A, T> GroupQuery<S, A, T> of(
             String name, Class<A> argument, Class<T> result, BiFunction<S, A, @Nullable T> query) {
         return new GroupQuery<>(name, ServiceCodecs.of(argument), ServiceCodecs.of(result), query, value -> value);
     }
 
-    /** Returns a copy whose waiting callers have another key. */
+    /**
+     * Returns a copy whose waiting callers are woken by changes with the key that {@code callerKey} derives from the
+     * argument.
+     */
     public GroupQuery<S, A, T> wokenBy(Function<A, Object> callerKey) {
         return new GroupQuery<>(name, arguments, results, query, callerKey);
     }

@@ -27,7 +27,10 @@ public final class ServiceQuery<A, T> {
 
     /** The changes that a waiting caller depends on. */
     public interface Changes {
-        /** Starts to signal the changes on this node's replica, and returns the action that ends it. */
+        /**
+         * Makes each relevant change of this node's replica signal {@code wakeup}, and returns the action that ends
+         * this.
+         */
         Runnable signal(Wakeup wakeup);
     }
 
@@ -79,7 +82,7 @@ public final class ServiceQuery<A, T> {
         return read(level, argument, group.node().config().calls().readTimeout());
     }
 
-    /** Like {@link #read(Consistency, Object)}, with the time for which a client asks the leader. */
+    /** Like {@link #read(Consistency, Object)}, but a client keeps asking the leader for at most {@code limit}. */
     public @Nullable T read(Consistency level, A argument, Duration limit) {
         WorkflowThread.forbid("a service");
         return group.onClient()
@@ -99,7 +102,9 @@ public final class ServiceQuery<A, T> {
         }
     }
 
-    /** Waits until the query has a result at the level {@code LOCAL}, and returns empty at the limit. */
+    /**
+     * Waits until the query has a result at the level {@code LOCAL}, and returns empty if {@code limit} passes first.
+     */
     public Optional<T> await(A argument, Duration limit) throws InterruptedException {
         WorkflowThread.forbid("a service");
         return Blocking.during(() -> queries.await(address, query, argument, limit));

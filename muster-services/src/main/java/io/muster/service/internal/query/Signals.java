@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  * @param <K> the type of the keys
  */
 public final class Signals<K> {
-    /** The lists are immutable, so that a notice takes no lock that a virtual thread may hold. */
+    /**
+     * The waiting threads by key. The lists are immutable, so that a notice takes no lock that a virtual thread may
+     * hold.
+     */
     private final Map<K, List<Wakeup>> waiting = new ConcurrentHashMap<>();
 
     /** Starts to pass the signals of a key to a waiting thread, and returns the action that ends it. */

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 /**
- * An operator's view of the executions and entities whose SQL has committed beyond the log of a recovered cluster. Each
- * call throws {@link ServiceException} if the database fails.
+ * Lists, for operators, the executions and entities whose SQL has committed but was lost from the log in a recovery.
+ * Their SQL is <em>ahead</em> of the log. Each call throws {@link ServiceException} if the database fails.
  *
  * @param source the database
  * @param cluster the name of the cluster
@@ -44,7 +44,7 @@ public record AheadList(DataSource source, String cluster, Host host) {
         return page;
     }
 
-    /** Removes an entry or {@link #ALL}, and returns false if there is no such entry. */
+    /** Removes the entry {@code id}, or every entry if it is {@link #ALL}. Returns false if there is no such entry. */
     public boolean dismiss(String id) {
         AtomicInteger removed = new AtomicInteger();
         use(rows -> removed.set(id.equals(ALL) ? rows.deleteAll() : rows.delete(id)));

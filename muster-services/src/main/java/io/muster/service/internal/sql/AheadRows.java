@@ -12,8 +12,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL statements on the list of owners (executions and entities) whose SQL has committed beyond the log of a
- * recovered cluster. Each owner has a row in {@code muster_effect}, under a shard name that no Muster version sweeps.
+ * Reads and writes the list of owners (executions and entities) whose SQL has committed but was lost from the log in a
+ * recovery. Each owner has a row in {@code muster_effect}, under a shard name whose rows no Muster version cleans up.
  * The list therefore needs no table of its own.
  */
 final class AheadRows {
@@ -32,7 +32,7 @@ final class AheadRows {
         return shard + "/" + id;
     }
 
-    /** Adds an owner, or merges it with its entry. A repetition changes nothing. */
+    /** Adds an owner to the list, or updates its existing entry. Repeating the call changes nothing. */
     void add(StepOwner owner, long created) throws SQLException {
         String key = key(owner.id());
         String insert = "insert into muster_effect (step, shard, result, created) values (?, ?, ?, ?)";
@@ -49,8 +49,8 @@ final class AheadRows {
     }
 
     /**
-     * Returns why a step of this owner must not run, or null. Only another run than the listed one is refused, because
-     * the run that has committed the SQL finds its own rows and does not repeat them.
+     * Returns why a step of this owner must not run, or null. The step is refused if the list has another run of the
+     * same owner. The listed run itself may continue, because it finds its own rows and does not repeat their SQL.
      */
     SqlSteps.@Nullable Foreign refusal(StepOwner owner) throws SQLException {
         for (AheadList.Entry entry : query(SELECT + "step = ?", key(owner.id()))) {

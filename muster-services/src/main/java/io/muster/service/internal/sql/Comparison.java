@@ -58,7 +58,8 @@ final class Comparison {
     }
 
     /**
-     * Compares the rows that have not been read yet. Returns {@link SqlSteps.Committed} if the list is then complete.
+     * Examines the rows of {@code muster_effect} that have not been read yet. Returns {@link SqlSteps.Committed} once
+     * the owners of all lost steps are listed.
      */
     SqlSteps.Result run() throws SQLException {
         long reached = tables.exist()
@@ -137,7 +138,7 @@ final class Comparison {
         }
     }
 
-    /** Commits the open transaction, with the time up to which all rows have been read. */
+    /** Records {@code time} as the point up to which all rows have been read, and commits the open transaction. */
     private void advance(long time) throws SQLException {
         String insert = "insert into muster_fence (shard, token) values (?, ?)";
         if (!Dialect.of(connection).insertIfAbsent(connection, insert, progress, time)) {

@@ -24,7 +24,10 @@ final class Comparisons {
         this.cluster = cluster;
     }
 
-    /** Returns the run that is under way or has succeeded, one that has just failed, or else a new one. */
+    /**
+     * Returns the result of a shard's comparison. Starts one if none has run, or if the last has stalled and began at
+     * least {@code PAUSE} ago.
+     */
     CompletableFuture<SqlSteps.Result> of(SqlSteps.Rewind rewind, DataSource source, Host host) {
         CompletableFuture<SqlSteps.Result> result = new CompletableFuture<>();
         synchronized (this) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The application's database and transactions, which SQL steps and the outbox share. This class is thread-safe. */
 public final class Database {
-    /** The key that says whether Muster creates its tables. */
+    /** The name of the property that determines whether Muster creates its tables. */
     static final String CREATE_TABLES = ServiceKeys.SQL_CREATE_TABLES.name();
 
     private final boolean createsTables;

@@ -48,16 +48,16 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
     /** Returns the time of the database in microseconds since the epoch. It grows from one transaction to the next. */
     long micros(Connection connection) throws SQLException;
 
-    /** Returns the setting by which a connection resolves the names of tables now. */
+    /** Returns the connection's current setting for resolving table names, such as its schema or search path. */
     String schema(Connection connection) throws SQLException;
 
     /** Returns the name of an existing table in a form that does not depend on the selected schema. */
     String qualified(Connection connection, String table) throws SQLException;
 
     /**
-     * Selects an earlier {@link #schema} again, unless a rollback would do that.
+     * Switches back to a schema that {@link #schema} returned earlier, unless a rollback does that in this database.
      *
-     * @return whether another schema was selected
+     * @return whether this call has changed the schema
      */
     boolean returnTo(Connection connection, String schema) throws SQLException;
 
@@ -71,14 +71,15 @@ public sealed interface Dialect permits PostgresDialect, MySqlDialect, H2Dialect
      * Runs an update in {@code home}, the schema with which a step began. The session has that schema after the
      * transaction.
      *
-     * @param last whether the commit follows at once; deferred constraints are then checked now
+     * @param last whether the commit follows without a flush by the container; deferred constraints are then checked
+     *     now
      * @return the number of changed rows
      */
     default int endStep(Connection connection, String home, boolean last, String update, Object... values)
             throws SQLException {
         if (returnTo(connection, home) && !last) {
-            // The container's flush would go to the wrong schema, and after that flush Muster cannot reach the
-            // connection.
+            // Fails, because the container's flush would go to the wrong schema, and Muster cannot use the connection
+            // after that flush.
             throw new SQLException(ServiceCodes.SCHEMA_CHANGED
                     + " the @Transactional method has returned with another schema selected" + " than '" + home
                     + "': flush in the method, and select that schema again before it returns");

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The statements on {@code muster_fence} and {@code muster_effect}. */
+/**
+ * Runs the statements on the tables {@code muster_fence}, which holds the highest fencing token of each shard, and
+ * {@code muster_effect}, which holds the outcome of each SQL step.
+ */
 final class EffectTables {
     /**
      * Selects one page for the sweep, in the order of its index. The redundant {@code created >= ?} is for MySQL, which
@@ -28,7 +31,7 @@ final class EffectTables {
     private final Connection connection;
     private final Dialect dialect;
 
-    /** The schema in which the open step has found Muster's tables. */
+    /** The schema that was selected when the current step began, which contains Muster's tables. */
     private String home = "";
 
     /** A committed row of {@code muster_effect}. */
@@ -117,7 +120,7 @@ final class EffectTables {
         return Statements.number(connection, FENCE + dialect.shareLock(), shard);
     }
 
-    /** Inserts the row of a step and returns null, or returns the row that an attempt has committed. */
+    /** Inserts the row of a step and returns null. If an earlier attempt has committed that row, returns it instead. */
     @Nullable
     Effect claim(String key, String shard, long now) throws SQLException {
         if (dialect.insertIfAbsent(
@@ -148,12 +151,16 @@ final class EffectTables {
     void store(String key, Bytes result, boolean last) throws SQLException {
         String update = "update muster_effect set result = ? where step = ? and result is null";
         if (dialect.endStep(connection, home, last, update, result.array(), key) != 1) {
-            // After a deadlock InnoDB goes on in a new transaction, which has neither the fence nor the earlier SQL.
+            // The row is gone. After a deadlock, InnoDB continues in a new transaction, without the fence's lock or the
+            // earlier SQL.
             throw new SQLException("the database has rolled the step back, and its method hid that error", "40001");
         }
     }
 
-    /** Adds the index of the sweep to a table of an earlier release. No transaction may be open. */
+    /**
+     * Adds the sweep's index to a {@code muster_effect} that an earlier Muster version created. No transaction may be
+     * open.
+     */
     void index() throws SQLException {
         if (dialect instanceof PostgresDialect) {
             new SweepIndex(connection).build();

@@ -41,7 +41,10 @@ public final class JdbcSteps implements SqlSteps {
         Result run(String key) throws SQLException;
     }
 
-    /** Creates the steps of a cluster, still without a host. They stall while the database has no data source. */
+    /**
+     * Creates the runner of a cluster's SQL steps. Call {@code start} before use. Steps stall while there is no data
+     * source.
+     */
     public JdbcSteps(String cluster, Database database) {
         this.cluster = cluster;
         this.database = database;
@@ -114,7 +117,8 @@ public final class JdbcSteps implements SqlSteps {
 
     private Result inContainer(DataSource source, Step step, Work work, SqlAttempt attempt) {
         if (!tablesExist || fences.getOrDefault(shard(step), 0L) < step.token()) {
-            // These statements commit by themselves, so they run before the container's transaction.
+            // Creates the tables and raises the fence before the container's transaction, because those statements
+            // commit on their own.
             Result prepared = new SqlAttempt(host(), step.timeout()).run(source, tables -> prepare(tables, step));
             if (!(prepared instanceof Committed)) {
                 return prepared;
@@ -127,8 +131,8 @@ public final class JdbcSteps implements SqlSteps {
                     requireSharing(source, key);
                     return attempt.perform(tables, key, step.operation(), work);
                 }),
-                // After a failed commit, claims the row again. That waits for a commit under way. If the claim gets the
-                // row, nothing has committed.
+                // After a failed commit, inserts the step's row again, which waits for a commit that is still under
+                // way. If the insert succeeds, nothing has committed.
                 cause -> new SqlAttempt(host(), step.timeout())
                         .run(source, tables -> claim(tables, step, key -> new Failed(cause))));
     }
@@ -193,7 +197,8 @@ public final class JdbcSteps implements SqlSteps {
                 return refusal;
             }
         }
-        // Only now is it certain that the database is reachable, and that no earlier run has committed.
+        // Checks the limit on repetitions only now, when the database is known to be reachable and no earlier run has
+        // committed.
         SQLException exhausted = repetitions.exhausted(step.key());
         return exhausted != null ? new Failed(exhausted) : claimed.run(key);
     }

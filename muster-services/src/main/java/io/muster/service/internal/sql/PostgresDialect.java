@@ -21,7 +21,10 @@ final class PostgresDialect implements Dialect {
               case when current_setting('client_connection_check_interval', true) = '0' and version() like '%linux%'
                 then set_config('client_connection_check_interval', '200', true) end""";
 
-    /** Returns the search path that the step has left, and restores the session's original path if it differs. */
+    /**
+     * A query that returns the search path that the step has left, and restores the session's original path if it
+     * differs.
+     */
     private static final String RETURN = """
             select path, case when path <> ? then set_config('search_path', ?, false) end
             from (select current_setting('search_path') as path offset 0) as step;

@@ -52,7 +52,7 @@ final class Repetitions {
         steps.put(key, new Used(before.runs() + 1, before.budget() + cost, cause, commits, nanoTime));
     }
 
-    /** Notes that an attempt has an outcome. The next attempt has a new budget. */
+    /** Records that a step's attempt has ended with an outcome, so that its next attempt starts with a full budget. */
     synchronized void ended(String key, boolean committed) {
         steps.remove(key);
         commits += committed ? 1 : 0;

@@ -20,7 +20,10 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** One use of one connection, under a timeout. It decides whether an error is a failure of the step or a stall. */
+/**
+ * Runs statements on one connection under a timeout. It decides whether an error is a failure of the step, or a stall,
+ * after which the step runs again without counting an attempt.
+ */
 final class SqlAttempt {
     private static final int VALIDATION_SECONDS = 2;
 
@@ -72,7 +75,7 @@ final class SqlAttempt {
             }
             return result;
         } catch (SQLException | RuntimeException e) {
-            // A result that was reached stands, even if the connection breaks afterwards.
+            // Keeps a result that the body has already returned, even if the connection breaks afterwards.
             return result != null ? result : stalled(e);
         }
     }
@@ -80,8 +83,8 @@ final class SqlAttempt {
     /**
      * Runs a body in a new transaction of the container, and commits if the body has stored an outcome.
      *
-     * @param unconfirmed decides after a failed commit, which the container may report as a rollback although the
-     *     database has committed
+     * @param unconfirmed determines the result after a failed commit, which the container may report as a rollback
+     *     although the database has committed
      */
     SqlSteps.Result runIn(
             Transactions transactions, DataSource source, Body body, Function<Throwable, SqlSteps.Result> unconfirmed) {
@@ -125,7 +128,7 @@ final class SqlAttempt {
                 }
             }
         } catch (SQLException e) {
-            // A result that was reached stands, even if the connection cannot be closed.
+            // Keeps a result that the body has already returned, even if the connection cannot be closed.
             if (result == null) {
                 throw e;
             }
@@ -249,7 +252,9 @@ final class SqlAttempt {
         }
     }
 
-    /** Runs the work of a step whose row this transaction has inserted. An error of the commit leaves it in doubt. */
+    /**
+     * Runs the work of a step whose row this transaction has inserted. If the commit throws, the outcome is unknown.
+     */
     SqlSteps.Result perform(EffectTables tables, String key, @Nullable SqlOperation operation, SqlSteps.Work work)
             throws SQLException {
         Bytes result;
@@ -265,8 +270,8 @@ final class SqlAttempt {
                                 + " rollback: do not catch the exception of an EntityManager or of a"
                                 + " @Transactional method");
             }
-            // Checks deferred constraints now, because a failed commit would be retried. Under JTA the check must wait
-            // for the flush, and a failed commit is examined instead.
+            // Stores the outcome and checks deferred constraints now, because a failed commit would be retried. Under
+            // JTA the check must wait for the flush, so the cause of a failed commit is examined instead.
             tables.store(key, operation == null ? result : operation.stored(result), transaction == null);
         } catch (Throwable e) {
             UserFailures.unlessCrash(e);
@@ -274,7 +279,8 @@ final class SqlAttempt {
                 return late();
             }
             leaveSchema(tables);
-            // A failed rollback alone proves nothing: a pool also closes a connection after some wrong statements.
+            // Requires a connection error as well as a broken connection, because a pool also closes a connection after
+            // some invalid statements.
             boolean lost = broken(tables.connection()) && SqlErrors.connectionLost(e);
             return lost || SqlErrors.conflict(e) ? stalled(e) : new SqlSteps.Failed(e);
         }

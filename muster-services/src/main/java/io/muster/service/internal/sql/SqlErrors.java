@@ -7,7 +7,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Recognizes the errors of the supported databases that are no fault of a step. It looks at all causes. */
+/**
+ * Recognizes the database errors that a step has not caused: conflicts and lost connections. It examines the whole
+ * chain of causes.
+ */
 final class SqlErrors {
     /** Serialization failure and deadlock. */
     private static final Set<String> CONFLICTS = Set.of("40001", "40P01");

@@ -30,8 +30,8 @@ public record SqlOperation(
         Mode mode,
         @Nullable StepOwner owner) {
     /**
-     * The byte that begins a header, and after the header an owner. No MessagePack value begins with it, so it
-     * distinguishes both from an outcome, such as that in a row of command level 1, which has no header.
+     * The first byte of a row's header, and of the owner that may follow the header. No MessagePack value begins with
+     * this byte, so neither can be mistaken for an outcome. A row written at command level 1 holds only the outcome.
      */
     private static final byte MARKER = (byte) 0xc1;
 
@@ -107,7 +107,10 @@ public record SqlOperation(
                 : row.created() < recovery * 1000;
     }
 
-    /** Returns the outcome in an existing row if this operation has written it, and otherwise says why it has not. */
+    /**
+     * Returns the outcome in an existing row if this operation has written it, and otherwise {@code Foreign} with the
+     * reason.
+     */
     SqlSteps.Result outcomeIn(EffectTables.Effect row, String key) {
         byte[] bytes = row.result().array();
         boolean header = hasHeader(bytes);

@@ -92,16 +92,18 @@ public interface SqlSteps {
     Result run(Step step, Work work);
 
     /**
-     * Lists the executions and entities whose steps have committed in the database but were lost from the log, once for
-     * each recovery. It returns at once and works in the background, so a worker may call it in every scan.
+     * Builds the operator's list of executions and entities whose steps have committed in the database but were lost
+     * from the log, once for each recovery. It returns at once and works in the background, so a worker may call it in
+     * every scan.
      *
      * @return whether the list is complete; until then, {@code sweep} must not be called
      */
     boolean compare(Rewind rewind);
 
     /**
-     * Deletes the rows of a shard that are older than 7 days, start with a prefix and are no longer open. It returns at
-     * once, and works in the background at most once an hour, so a worker may call it in every scan.
+     * Deletes a shard's rows of {@code muster_effect} that are older than 7 days, have a key that starts with {@code
+     * prefix}, and fail the test {@code open}. It returns at once, and works in the background at most once an hour, so
+     * a worker may call it in every scan.
      */
     void sweep(String shard, String prefix, Predicate<String> open);
 }

@@ -42,7 +42,8 @@ final class SweepIndex {
     void build() throws SQLException {
         connection.setAutoCommit(true);
         try {
-            // Two builds at once would deadlock, and each would take the other's unfinished index for a failed one.
+            // The lease prevents two builds at once. They would deadlock, and each would take the other's unfinished
+            // index for a failed one.
             if (!valid() && Statements.execute(connection, TAKE_LEASE, LEASE, LEASE_SECONDS) == 1) {
                 try {
                     buildAlone();

@@ -20,7 +20,10 @@ public interface Transactions {
         }
     };
 
-    /** Returns whether a method or its class has {@code @Transactional}, whose API may be absent. */
+    /**
+     * Returns whether a method or its class has {@code @Transactional}. This works without the JTA API on the class
+     * path.
+     */
     static boolean declaredOn(Class<?> bean, Method method) {
         return Stream.concat(Stream.of(method.getAnnotations()), Stream.of(bean.getAnnotations()))
                 .anyMatch(each -> each.annotationType().getName().equals("jakarta.transaction.Transactional"));
@@ -29,7 +32,10 @@ public interface Transactions {
     /** Returns whether the calling thread has a transaction that has not begun to end. */
     boolean active();
 
-    /** Tells a listener, which must not block, whether the calling thread's transaction has committed. */
+    /**
+     * Registers a listener that learns, when the calling thread's transaction ends, whether it committed. It must not
+     * block.
+     */
     void afterCompletion(Consumer<Boolean> committed);
 
     /** Begins a transaction on the calling thread, which the container rolls back after a timeout. */

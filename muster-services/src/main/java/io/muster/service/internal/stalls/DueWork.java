@@ -40,7 +40,7 @@ public final class DueWork implements TimerDriver.Progress {
         hold(new Reason(cause, example, false));
     }
 
-    /** Like {@link #heldUp}, if a database or another group has refused the work. */
+    /** Like {@link #heldUp}, for work that a database or another group has refused. */
     public void refused(String cause, String example) {
         hold(new Reason(cause, example, true));
     }
@@ -53,12 +53,12 @@ public final class DueWork implements TimerDriver.Progress {
         }
     }
 
-    /** Records progress of work that goes on. */
+    /** Records that the work has made progress and is not finished, which resets the age of its stall. */
     public void progressed() {
         since = host.nanoTime();
     }
 
-    /** Records that the work has left this node, although a thread may still report on it. */
+    /** Records that the work has left this node. Later reports of a thread that still runs are ignored. */
     @Override
     public synchronized void close() {
         closed = true;

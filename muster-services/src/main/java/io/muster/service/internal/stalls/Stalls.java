@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the stuck work of one node. Every kind of work tells how long it has been due without progress, and one rule
- * turns that into a problem, a metric and a log line. This class is thread-safe.
+ * Finds the stuck work of one node. Each kind of work reports how long it has been due without progress. This class
+ * turns a long delay into a problem, a metric and a log line. It is thread-safe.
  */
 public final class Stalls implements ProblemSource {
     /** How long work may be refused before it counts as stuck. An election or a backup delays work for less. */
@@ -118,7 +118,7 @@ public final class Stalls implements ProblemSource {
     }
 
     /**
-     * Records that a relay's attempt has failed. It stays due until {@link #clear}.
+     * Records that a relay's attempt has failed. The relay counts as making no progress until {@link #clear}.
      *
      * @param relay the relay, as a phrase such as "the relay from a to b"
      */

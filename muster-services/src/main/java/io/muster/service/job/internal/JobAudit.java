@@ -35,12 +35,15 @@ public final class JobAudit {
         this.catalog = catalog;
     }
 
-    /** Sets what the audit examines. */
+    /** Sets the sources of the audit: the counts of executions, and the number of stored schedules for each type. */
     public void use(Host host, Supplier<List<WorkflowSearch.Count>> executions, Supplier<Map<String, Long>> schedules) {
         sources = new Sources(new Driver(host, "muster-job-audit"), executions, schedules);
     }
 
-    /** Logs the findings once, when the registration has ended and the shards answer. */
+    /**
+     * Logs the missing jobs once in the background, as soon as the application has registered its jobs and the shards
+     * answer.
+     */
     public void start(Host host) {
         Driver driver = Objects.requireNonNull(sources).driver();
         notBefore = Waits.deadline(host, AFTER_START);

@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Jobs}: it knows which method is which job. This class is thread-safe. */
+/** Implements {@link Jobs}, and maps the declared methods to their jobs. This class is thread-safe. */
 public final class JobClient implements Jobs {
     private final WorkflowCatalog catalog;
     private final WorkflowClient workflows;

@@ -11,7 +11,10 @@ import io.muster.service.workflow.internal.journal.state.ScheduleRef;
 
 /** The messages between stored schedules and the executions that they start. They are sent during apply. */
 public final class Occurrences implements ScheduleRef.Sender {
-    /** Sends a start, whose execution must report its end to the schedule. */
+    /**
+     * Sends the start of an occurrence to the shard of its execution, with a reference to the schedule for reporting
+     * its end.
+     */
     static void start(PartContext<?> context, StoredStart start, String key, ScheduleRef schedule) {
         int home = context.locate(Claim.HOME_TYPE, start.options().queue()).number();
         JournalCommand.Launch launch = JournalCommand.Launch.of(start, home, null, schedule);

@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader has decided for one schedule.
+ * The leader's decision on which occurrences of one schedule to start or skip.
  *
  * @param name the name of the schedule
  * @param revision the revision of the schedule's progress that the decision is based on
  * @param starts the times of the occurrences to start
  * @param backfilled whether they belong to the backfill
- * @param skipped the number of occurrences that are skipped for an overlap
+ * @param skipped the number of occurrences that are skipped because of an overlap
  * @param cursor the time up to which occurrences are done after this plan
  * @param next the first occurrence after the cursor
  * @param backfill what is left of the backfill, or null

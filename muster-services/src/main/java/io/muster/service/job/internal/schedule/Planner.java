@@ -47,7 +47,9 @@ final class Planner {
                 name, progress.revision(), List.copyOf(starts), backfilled, skipped, cursor, next, backfill, code);
     }
 
-    /** Returns the first occurrence that the plan leaves out for its lateness, or 0. */
+    /**
+     * Returns the time of the first occurrence that the plan omits because it is older than the catch-up period, or 0.
+     */
     long firstMissed() {
         return firstMissed;
     }

@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated progress of a schedule. Times are log times in milliseconds, and 0 stands for none.
  *
- * @param revision changes with the schedule, so that apply ignores a plan for an earlier state
+ * @param revision changes whenever the schedule does, so that an outdated {@code Plan} is ignored
  * @param cursor the occurrences up to this time are done
  * @param next the first occurrence after the cursor, or 0 until the leader has computed it
  * @param due the time at which the leader was asked for a plan
- * @param paused whether it is paused
- * @param running the occurrence whose end it waits for, or null
+ * @param paused whether the schedule is paused
+ * @param running the occurrence whose end the schedule waits for, or null
  * @param backfill the period that is being backfilled, or null
- * @param counts what it has done
+ * @param counts the numbers of started and skipped occurrences, and the time of the last started one
  */
 record Progress(
         long revision,
@@ -26,7 +26,7 @@ record Progress(
         Counts counts) {
     record Running(String type, long time, boolean backfilled) {}
 
-    /** The occurrences of a period that are not done: those after {@code cursor}, up to {@code to}. */
+    /** A period that is being backfilled. Its occurrences after {@code cursor}, up to {@code to}, are not done yet. */
     record Backfill(long from, long cursor, long to) {}
 
     record Counts(long started, long skipped, long last) {}
@@ -37,8 +37,8 @@ record Progress(
     }
 
     /**
-     * Returns whether a due occurrence is started or skipped now, instead of waiting. It waits for a running backfilled
-     * occurrence even under {@code Overlap.SKIP}.
+     * Returns whether a due occurrence can be started or skipped now, or else must wait. While a backfilled occurrence
+     * runs, it waits even under {@code Overlap.SKIP}.
      */
     boolean decides(Overlap overlap) {
         return !paused && (free(overlap) || (overlap == Overlap.SKIP && running != null && !running.backfilled()));

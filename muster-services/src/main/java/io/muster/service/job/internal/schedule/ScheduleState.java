@@ -24,7 +24,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The stored schedules of one shard. An occurrence is marked as done in the entry that sends its start. */
+/**
+ * The stored schedules of one shard. The log entry that sends an occurrence's start also marks the occurrence as done.
+ */
 public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleCommand.Reply> {
     /** The part of the shards that has the stored schedules. */
     public static final ShardPart<ScheduleState, ScheduleCommand, ScheduleCommand.Reply> PART =
@@ -51,7 +53,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
      */
     record Definition(Times times, StoredStart target, boolean ownQueue, long anchor) {}
 
-    /** A schedule without its argument. */
+    /** A schedule as queries return it, without the input of its workflow or job. */
     record Row(
             String name,
             Times times,
@@ -165,7 +167,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         }
     }
 
-    /** Lets retried or restarted occurrences run as far as the overlap rule allows. They precede the due ones. */
+    /**
+     * Permits waiting retried or restarted occurrences to run, as far as the overlap rule allows. They take precedence
+     * over newly due occurrences.
+     */
     private Progress grantTurns(String name, Progress row, Overlap overlap, PartContext<?> context) {
         if (overlap == Overlap.ALLOW) {
             grantAll(name, context);
@@ -191,7 +196,10 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         return ScheduleCommand.Reply.OK;
     }
 
-    /** Stores the progress, and asks for a plan now, at the next occurrence, or not until something changes. */
+    /**
+     * Stores the progress, and decides when the leader must plan next: now, at the next occurrence, or only after a
+     * change.
+     */
     private void store(String name, Progress given, PartContext<?> context) {
         long now = context.entry().time().toEpochMilli();
         Overlap overlap = definitions.require(name).times().overlap();
@@ -229,7 +237,8 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             store(put.name(), new Progress(0, cursor, 0, 0, false, null, null, new Progress.Counts(0, 0, 0)), context);
             return ScheduleCommand.Reply.CREATED;
         }
-        // Occurrences that wait stay due. Those that the old start or end has excluded must not become due.
+        // If the rhythm is unchanged, waiting occurrences stay due. Those that the old start or end time has excluded
+        // must not become due.
         return change(
                 put.name(),
                 context,
@@ -320,7 +329,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         }
     }
 
-    /** Returns the first schedules after a name that need a plan. */
+    /** Returns the names of up to {@code max} schedules that need a plan, starting after the name {@code after}. */
     List<String> due(String after, int max) {
         List<String> found = new ArrayList<>();
         for (String name = due.higher(after); name != null && found.size() < max; name = due.higher(name)) {

@@ -28,7 +28,10 @@ import java.util.function.BiConsumer;
 final class ScheduleWorker implements PartWorker {
     private static final int BATCH_MAX = 200;
 
-    /** The most bytes that the starts of one command add to the outbox, unless it has only one plan. */
+    /**
+     * The input bytes of starts after which a command takes no further plan. It limits what one command sends to other
+     * shards.
+     */
     private static final long STARTED_BYTES_MAX = 1 << 20;
 
     /** An upper bound on the encoded size of a plan, without its name and its starts. */
@@ -128,7 +131,8 @@ final class ScheduleWorker implements PartWorker {
         if (!refusals.isEmpty()) {
             stalls.failed(WorkKind.RELAY, subject, refusals.getFirst());
         }
-        // Check the leadership after reporting the stall, because it may end at any moment.
+        // Checks the leadership only after reporting the stall, so that a leadership that ends meanwhile leaves no
+        // stall behind.
         if (refusals.isEmpty() || !leader.active()) {
             stalls.clear(subject);
         }
@@ -193,8 +197,8 @@ final class ScheduleWorker implements PartWorker {
         }
         plan.starts().forEach(time -> checkRoom(target, ScheduleState.key(due.name(), time)));
         if (late.remove(due.name())) {
-            // The due time may be as old as the first refusal, so return an empty plan. Applying it sets the due time
-            // to the current log time, and requests a new plan.
+            // Returns an empty plan, because the schedule's due time may be as old as the first refusal. Applying that
+            // plan sets the due time to the current log time, and requests a new plan.
             Progress same = due.progress();
             return new Plan(
                     due.name(),

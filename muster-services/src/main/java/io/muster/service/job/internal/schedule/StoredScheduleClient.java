@@ -73,9 +73,9 @@ public final class StoredScheduleClient implements StoredSchedules {
     record Targets(SortedMap<String, Long> counts) {}
 
     /**
-     * Starts the stored schedules of a node.
+     * Creates the client, and on a member starts to run the stored schedules.
      *
-     * @param checkRoom throws unless the shard and the queue of a start with a key exist and have room
+     * @param checkRoom given a start and its key, throws unless its shard and its queue exist and have room
      */
     public StoredScheduleClient(
             ShardModule shards,
@@ -159,8 +159,8 @@ public final class StoredScheduleClient implements StoredSchedules {
         }
         ScheduleState.Row old = client.read(shard, Consistency.LOCAL, FIND, name);
         long growth = ScheduleState.weight(name, target) - (old == null ? 0 : old.bytes());
-        // A full shard still accepts a small update. So does a leader of an older release, which does not report the
-        // schedule's current size.
+        // Checks for room only for a new schedule or a large growth, so a full shard accepts a small update. Skips the
+        // check if the leader has an older Muster version, which does not report the schedule's size.
         if (old == null || (old.bytes() > 0 && growth > CORRECTION_BYTES)) {
             client.checkRoom(shard, growth);
         }

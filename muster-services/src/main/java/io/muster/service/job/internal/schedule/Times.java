@@ -38,7 +38,7 @@ record Times(String cron, String zone, long period, long start, long end, Overla
                 Duration.ofMillis(catchUp));
     }
 
-    /** Returns whether other times have the same occurrences between their start and their end. */
+    /** Returns whether {@code other} yields the same occurrences, apart from the limits that start and end set. */
     boolean sameRhythm(Times other) {
         return cron.equals(other.cron)
                 && zone.equals(other.zone)
@@ -57,7 +57,9 @@ record Times(String cron, String zone, long period, long start, long end, Overla
                 .orElse(NEVER);
     }
 
-    /** Returns the first occurrence after a time that lies between the start and the end. */
+    /**
+     * Returns the first occurrence that follows {@code after} and lies between the start and the end, or {@code NEVER}.
+     */
     long next(LongUnaryOperator rhythm, long after) {
         long next = rhythm.applyAsLong(Math.max(after, start - 1));
         return end != 0 && next > end ? NEVER : next;
