@@ -173,7 +173,8 @@ final class Leader implements RoleState {
         round++;
         beatAt = state.now() + state.config.timing().heartbeatTicks();
         boolean binding = lease.begins(round, state.now());
-        // A lease read wakes the group, so heartbeats are binding only while the group is active.
+        // A binding heartbeat renews the leader's lease. Heartbeats are binding for at most one election timeout after
+        // a lease read, which also restarts the idle time that must pass before the group can become quiescent.
         beat(round, binding, quiescence.begins(round, reads.size() == 0 && !transfer.underway()));
     }
 

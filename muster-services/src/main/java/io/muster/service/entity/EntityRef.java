@@ -103,8 +103,11 @@ public interface EntityRef<T> {
     }
 
     /**
-     * Sends a call without waiting for it to run. A persisted call is committed on return; a best-effort call is in the
-     * mailbox. In a persisted method, a persisted tell without a key is committed with that method's result instead.
+     * Sends a call without waiting for it to run. When this method returns, a persisted call has been committed, and a
+     * best-effort call is in the entity's mailbox.
+     *
+     * <p>There is one exception. If an entity sends a persisted call without an {@linkplain #key idempotency key} from
+     * one of its own persisted methods, the call is committed later, together with that method's result.
      *
      * @param tell calls exactly one method
      * @return the id of the message, or the empty string for a best-effort call

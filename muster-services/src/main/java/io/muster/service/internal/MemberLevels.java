@@ -50,9 +50,10 @@ public final class MemberLevels {
     private record Heard(int level, PeerRecord start) {}
 
     /**
-     * Creates an instance, which starts to report {@code level} to the other members when they ask.
+     * Creates an instance, which from then on reports {@code level} to any member that asks.
      *
-     * @param warning the code and the subject of the warning that a member delays an upgrade
+     * @param warning how the warning begins if a member delays an upgrade: an error code and a plural name for the
+     *     service
      */
     public MemberLevels(MusterNode node, String service, int level, String warning) {
         this.node = node;

@@ -114,9 +114,10 @@ public final class RateTable {
     }
 
     /**
-     * Applies a reservation. The reply is {@code Busy} if the table is full.
+     * Applies a reservation, and creates a window for its period if the limiter has none.
      *
-     * @param mayAddPeriod whether the limiter may get a window besides those of other periods
+     * @param mayAddPeriod whether a limiter that has a window may get another for a new period; if not, the reply is
+     *     {@code OtherPeriod}
      */
     public CoordinationReply reserve(RateCommand.Reserve command, boolean mayAddPeriod, ApplyContext context) {
         long now = context.time().toEpochMilli();

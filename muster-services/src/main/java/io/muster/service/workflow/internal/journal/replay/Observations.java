@@ -97,9 +97,12 @@ final class Observations {
     }
 
     /**
-     * Returns the retry point after the code has thrown, or null if it is too large to store. If no step caused the
-     * exception ({@code causeSlot} is -1), the latest failed step counts as the cause, unless the code has since
-     * started another activity or child.
+     * Returns the data from which a retry decides which steps to run again, after the workflow code has thrown. Returns
+     * null if the code has seen more failed steps than the shard's command level can store.
+     *
+     * @param causeSlot the step that caused the exception, or -1; then the latest failed step counts as the cause,
+     *     unless the code has started an activity or child since
+     * @param calls the number of steps that the code has made
      */
     Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls, boolean atLevel4) {
         int failed = causeSlot >= 0 ? causeSlot : lastEffect < lastFailureSeenAt ? lastFailure : -1;

@@ -183,7 +183,10 @@ public record Execution(
         return storedExtras == null ? Extras.NONE : storedExtras;
     }
 
-    /** Returns the input of the current run, or null if it is no longer kept. No encoded value is empty. */
+    /**
+     * Returns the input of the current run, or null if it is no longer kept. An empty input in {@code origin} marks one
+     * that was removed, because no encoded value is empty.
+     */
     public @Nullable Bytes runInput() {
         Bytes input = origin.spec().input();
         return input.size() > 0 ? input : origin.generation() == 0 ? firstInput : null;
