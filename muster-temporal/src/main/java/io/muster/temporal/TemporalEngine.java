@@ -2,7 +2,6 @@ package io.muster.temporal;
 
 import io.muster.Host;
 import io.muster.ServiceException;
-import io.muster.raft.Message;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowMismatch;

@@ -118,6 +118,8 @@ class ErrorAnswerTest {
                         // Subclasses of ServiceException are mapped by its reason.
                         .filter(type -> type.isEquivalentTo(ServiceException.class)
                                 || !type.isAssignableTo(ServiceException.class))
+                        // Callers get a plain NotReadyException in place of this one.
+                        .filter(type -> !type.getSimpleName().equals("UnknownCommandException"))
                         .map(type -> type.getName())
                         .collect(Collectors.toSet());
         Set<String> tested =

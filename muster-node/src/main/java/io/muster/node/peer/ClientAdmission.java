@@ -1,7 +1,6 @@
 package io.muster.node.peer;
 
 import io.muster.duty.ConfinedTo;
-import io.muster.raft.Refusal;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
 import io.muster.transport.PeerAddress;

@@ -119,12 +119,7 @@ public final class DeploymentReader {
             beans.forEach(this::checkStandby);
         }
         beanKeys.checkBeans(types.stream().map(DeploymentReader::name).toList(), problems);
-        for (AnnotatedType<?> other : bystanders) {
-            if (!replicated.contains(other.getJavaClass())) {
-                checkBystander(other, types);
-                checkLocalWrites(other, replicated);
-            }
-        }
+        checkBystanders(bystanders, types, replicated);
         if (problems.rejection().isPresent()) {
             // The later phase that usually runs this check is not reached, so run it now to report all problems
             // together.
@@ -133,6 +128,16 @@ public final class DeploymentReader {
             return Optional.empty();
         }
         return reading.config().map(config -> new Deployment(config, beans));
+    }
+
+    private void checkBystanders(
+            Collection<AnnotatedType<?>> bystanders, Collection<AnnotatedType<?>> types, Set<Class<?>> replicated) {
+        for (AnnotatedType<?> other : bystanders) {
+            if (!replicated.contains(other.getJavaClass())) {
+                checkBystander(other, types);
+                checkLocalWrites(other, replicated);
+            }
+        }
     }
 
     private MusterConfig.Reading readConfig(Set<String> names) {

@@ -3,7 +3,6 @@ package io.muster.service.collection.internal;
 import io.muster.Consistency;
 import io.muster.WriteOptions;
 import io.muster.service.collection.ReplicatedQueue;
-import io.muster.service.entity.internal.Delivery;
 import io.muster.service.internal.Bytes;
 import java.time.Duration;
 import java.util.Collection;

@@ -114,7 +114,8 @@ public final class RateTable {
     }
 
     /**
-     * Applies a reservation, and creates a window for its period if the limiter has none.
+     * Applies a reservation, and creates a window for its period if the limiter has none. The reply is {@code Busy}
+     * if the table is full.
      *
      * @param mayAddPeriod whether a limiter that has a window may get another for a new period; if not, the reply is
      *     {@code OtherPeriod}
