@@ -15,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ApplicationBuild(
         LongSupplier fingerprint, CommandSchema commands, Supplier<@Nullable CodeOutline> outline) {
+    /** Creates a build whose outline is not known. */
+    public ApplicationBuild(LongSupplier fingerprint, CommandSchema commands) {
+        this(fingerprint, commands, () -> null);
+    }
+
     /** A command handler that may know its build. A wrapping handler delegates to the handler that it wraps. */
     public interface Provider {
         /** Returns the handler's build, or null if it is not known. Any thread may call this. */
