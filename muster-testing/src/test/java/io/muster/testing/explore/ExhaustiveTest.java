@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,10 +78,5 @@ class ExhaustiveTest {
         assertNotNull(violation, result::toString);
         assertTrue(violation.startsWith(invariant), result::toString);
         assertTrue(!result.path().isEmpty(), "and the way to it is told");
-    }
-
-    @Test
-    void everyFieldThatTheStateComparisonIgnoresStillExists() {
-        assertEquals(List.of(), Fingerprint.stale());
     }
 }

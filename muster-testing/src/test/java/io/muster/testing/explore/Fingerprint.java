@@ -57,10 +57,10 @@ final class Fingerprint {
             "Leader.beatAt",
             // Heartbeat replies are omitted, so their round numbers do not matter.
             "Leader.round",
-            "Progress.contact",
+            "FollowerProgress.contact",
             // Request ids are normalized.
-            "Progress.confirmedAt",
-            "Progress.lostAt",
+            "FollowerProgress.confirmedAt",
+            "FollowerProgress.lostAt",
             "Pending.since",
             // Normalized in incoming and outgoing messages.
             "Candidate.round",
