@@ -201,7 +201,7 @@ public final class GroupReads {
         }
 
         T answer() {
-            return state.read(query, deadline - environment.nanoTime());
+            return state.read(query, deadline - environment.nanoTime(), level == Consistency.LOCAL);
         }
 
         /**

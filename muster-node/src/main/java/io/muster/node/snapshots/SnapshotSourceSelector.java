@@ -123,6 +123,13 @@ final class SnapshotSourceSelector {
         return asked != 0;
     }
 
+    /** Repeats an open request to a peer that has just connected, because the first one was probably lost. */
+    void onConnected(long peer, SnapshotWorker.Outlets out) {
+        if (isAnswer(peer, token)) {
+            out.send(peer, Call.SnapshotAsk.newest(group, token, least));
+        }
+    }
+
     /** Excludes a peer as a source of snapshot downloads for the next minute. */
     void avoid(long peer, long now) {
         skipped.put(peer, now);

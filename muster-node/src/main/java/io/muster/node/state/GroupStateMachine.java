@@ -431,13 +431,18 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * @throws ApplyHaltedException if a failure has left the state unusable
      */
     public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
+        return read(query, nanos, false);
+    }
+
+    /** Like {@link #read(Supplier, long)}. {@code local} tells that the caller accepts any state of this node. */
+    public <T extends @Nullable Object> T read(Supplier<T> query, long nanos, boolean local) {
         ReadAccess.acquire(this, notices.environment(), nanos);
         LockedSection section = LockedSection.enter();
         try {
             if (unusableReason != null) {
                 throw new ApplyHaltedException(applied + 1, unusableReason, null);
             }
-            checkReadable();
+            checkReadable(local);
             if (applied < readableFrom) {
                 throw ReadAccess.notHere(group);
             }
@@ -452,7 +457,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Called under the shared lock before each query. */
-    void checkReadable() {}
+    void checkReadable(boolean local) {}
 
     public long applied() {
         return applied;

@@ -1,5 +1,6 @@
 package io.muster.node.state;
 
+import io.muster.release.FirstState;
 import io.muster.apply.Applied;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
@@ -274,16 +275,21 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
      * drop them.
      */
     @Override
-    void checkReadable() {
+    void checkReadable(boolean local) {
         ReleaseTracker tracker = tracker();
         ReleaseLedger ledger = tracker.ledger();
         boolean certain = confirmed || ledger.active() == 0 || (!advanced && ledger.pending() == null);
         if (!tracker.isReplica()
                 || tracker.loadedBase() != null
                 || !certain
-                || (lastIndex() > 1 && awaitsFirstState())) {
+                || (lastIndex() > 1 && awaitsFirstState() && (!local || firstStatesDiffer()))) {
             throw new NoLocalStateException();
         }
+    }
+
+    private boolean firstStatesDiffer() {
+        FirstState first = release.code().firstState();
+        return first != null && !first.differences().isEmpty();
     }
 
     /** Returns whether the state is this node's own first state, which the first release is going to replace. */
