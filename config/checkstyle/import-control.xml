@@ -303,6 +303,8 @@
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.KeySizes"/>
     <allow class="io.muster.apply.ReleasedKeys"/>
+    <allow class="io.muster.apply.NodeClock"/>
+    <allow class="io.muster.apply.LeadingHandler"/>
     <allow class="io.muster.log.AtomicFiles"/>
     <allow class="io.muster.log.FileDevice"/>
     <allow pkg="io.muster.service"/>

@@ -264,6 +264,14 @@ groups:
           summary: "Work is due and makes no progress. Run 'muster status' for the cause."
           remedy: problems.md#stuck-work
 
+      - alert: MusterWrongClock
+        expr: max by (job) (muster_problems{kind="wrong-clock"}) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "A clock has jumped, or work still waits for a wrong time. Run 'muster status' for the cause."
+          remedy: problems.md#wrong-clock
+
       - alert: MusterFailureDropped
         expr: max by (job) (muster_problems{kind="failure-dropped"}) > 0
         for: 5m

@@ -63,6 +63,8 @@ tests:
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="stuck-work"}'
         values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="wrong-clock"}'
+        values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="failure-dropped"}'
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="compensation-skipped"}'
@@ -115,6 +117,7 @@ tests:
           - {labels: '{alertname="MusterParkedWork"}', value: 1}
           - {labels: '{alertname="MusterFailedWork"}', value: 1}
           - {labels: '{alertname="MusterStuckWork"}', value: 1}
+          - {labels: '{alertname="MusterWrongClock"}', value: 1}
           - {labels: '{alertname="MusterFailureDropped"}', value: 1}
           - {labels: '{alertname="MusterCompensationSkipped"}', value: 1}
           - {labels: '{alertname="MusterEntityDeadLetters"}', value: 1}
@@ -167,6 +170,8 @@ tests:
       - series: 'muster_problems{job="stock",instance="n1",kind="failed-work"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="stuck-work"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="wrong-clock"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="failure-dropped"}'
         values: 0x30

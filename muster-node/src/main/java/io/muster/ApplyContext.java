@@ -46,7 +46,7 @@ public interface ApplyContext {
 
     /**
      * Returns the log time, which the leader stamps into the entry. It never decreases within a group, even if clocks
-     * do.
+     * do, unless an operator sets it back with {@code muster clock accept}.
      *
      * @return the time to use instead of the system clock
      */

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *  9  1  flags, bit 0: with a key, 1: bulk       9  1  operation, 1: open
  *        2: growing, see {@link #markGrowing}
  *        3: the payload ends with a new secret of 32 bytes
+ *        4: log time goes back to the leader time
  * 10  8  session, from 1                        10  8  session, from 1
  * 18  8  sequence, from 1                       18  8  idle timeout, ms, from 1
  * 26  8  ack: results below it have arrived     26  8  an index that the client knew to be committed
@@ -76,6 +77,7 @@ public final class Envelope {
     private static final byte BULK = 2;
     private static final byte GROWS = 4;
     private static final byte SECRET = 8;
+    private static final byte SETS_TIME = 16;
     private static final byte OPEN = 1;
     private static final byte RELEASE = 2;
     private static final byte VOID = 3;
@@ -115,6 +117,7 @@ public final class Envelope {
      * @param bulk whether the bytes hold several commands
      * @param grows whether the key may take the table beyond {@link ApplyLimits#keyBytes()}
      * @param secret the group's new secret, or null
+     * @param setsTime whether {@code millis} replaces a later log time
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Command(
@@ -125,7 +128,8 @@ public final class Envelope {
             byte[] bytes,
             boolean bulk,
             boolean grows,
-            byte @Nullable [] secret) {
+            byte @Nullable [] secret,
+            boolean setsTime) {
         List<byte[]> commands() {
             return bulk ? BulkFormat.commands(bytes) : List.of(bytes);
         }
@@ -318,7 +322,7 @@ public final class Envelope {
         CommandId id = id(in);
         byte flags = in.get(FLAGS);
         long ack = in.getLong(ACK);
-        if ((flags & ~(WITH_KEY | BULK | GROWS | SECRET)) != 0 || ack < 0 || ack > id.sequence()) {
+        if ((flags & ~(WITH_KEY | BULK | GROWS | SECRET | SETS_TIME)) != 0 || ack < 0 || ack > id.sequence()) {
             throw new MalformedEnvelopeException("flags " + flags + ", ack " + ack + " of " + id);
         }
         byte[] secret = (flags & SECRET) == 0 ? null : new byte[SECRET_BYTES];
@@ -330,7 +334,16 @@ public final class Envelope {
         Key key = (flags & WITH_KEY) != 0 ? key(in) : null;
         byte[] bytes = new byte[in.remaining()];
         in.get(bytes);
-        return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0, (flags & GROWS) != 0, secret);
+        return new Command(
+                in.getLong(TIME),
+                id,
+                ack,
+                key,
+                bytes,
+                (flags & BULK) != 0,
+                (flags & GROWS) != 0,
+                secret,
+                (flags & SETS_TIME) != 0);
     }
 
     /**
@@ -354,6 +367,13 @@ public final class Envelope {
                 .put(secret)
                 .put(FLAGS, (byte) (envelope[FLAGS] | SECRET))
                 .array();
+    }
+
+    /** Returns a copy of a COMMAND envelope whose time replaces a later log time. Earlier versions halt at it. */
+    public static byte[] settingTime(byte[] envelope) {
+        byte[] copy = envelope.clone();
+        copy[FLAGS] |= SETS_TIME;
+        return copy;
     }
 
     /** Creates the payload of a SESSION log entry that holds a release entry. It has no timestamp yet. */

@@ -144,7 +144,7 @@ public final class IdempotencyKeys {
         publish();
     }
 
-    /** Postpones the expiry of every key by the given time. */
+    /** Postpones the expiry of every key by the given time, which may be negative. */
     synchronized void extend(long millis) {
         Iterable<byte[]> pages = rows.pages();
         rows = new KeyPages();

@@ -342,9 +342,12 @@ public final class ReplicatedState {
 
     private void postponeExpiry(long term) {
         long recovery = ApplyContext.recoveryOf(term);
-        long skipped = recovery * 1000 - logMillis;
+        long lead = handler instanceof LeadingHandler leading ? leading.clockLead() : 0;
+        long skipped = recovery * 1000 + lead - logMillis;
         if (recovery > ApplyContext.recoveryOf(term - 1) && skipped > 0) {
             keys.extend(skipped);
+            // Tokens and ids derive from log time, which must therefore pass that of the lost entries.
+            advance(lead > 0 ? logMillis + skipped : 0);
         }
     }
 
@@ -361,6 +364,10 @@ public final class ReplicatedState {
     private Applied applyCommand(Entry entry) {
         Envelope.Command command = checked == null ? Envelope.decodeCommand(entry.payload()) : checked;
         checked = null;
+        if (command.setsTime() && command.millis() < logMillis) {
+            keys.extend(command.millis() - logMillis);
+            logMillis = command.millis();
+        }
         advance(command.millis());
         appliedBulk |= command.bulk();
         secret = command.secret() == null ? secret : new GroupSecret(entry.term(), command.secret());

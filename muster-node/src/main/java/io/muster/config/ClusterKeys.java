@@ -208,6 +208,10 @@ public final class ClusterKeys {
             .describe("How far log time may be ahead of the median clock of the voters. A leader whose clock is"
                     + " further ahead stamps this bound instead, and warns.");
 
+    public static final ConfigKey<Duration> CLOCK_STEP_WAIT = KEYS.duration("muster.clock.step-wait")
+            .byDefault("5m")
+            .describe("How long a forward jump of a running node's clock must last before log time follows it.");
+
     public static final ConfigKey<String> DIVERGENCE = KEYS.choice("muster.divergence", "repair", "report")
             .byDefault("repair")
             .describe("What a replica does when its state differs from the majority's: `repair` reinstalls the"

@@ -336,6 +336,7 @@ public final class NodeAssembly {
             PeerAdmission peerAdmission =
                     new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
             peerAdmission.peerRegistry().serveRecords(requests);
+            host.use(peerAdmission.clockGuard().clock());
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));
             Transport transport = network.open(

@@ -54,6 +54,9 @@ public record HandshakeInfo(
     /** The level from which a node applies a write that carries its group's secret for random values. */
     public static final int LEVEL_SECRETS = 2;
 
+    /** The level from which a node applies a write that sets its group's log time back. */
+    public static final int LEVEL_TIME_SET_BACK = 3;
+
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.

@@ -1,6 +1,7 @@
 package io.muster.node.env;
 
 import io.muster.Host;
+import io.muster.apply.NodeClock;
 import io.muster.spi.Repeater;
 import io.muster.spi.SystemTasks;
 import java.lang.System.Logger;
@@ -8,11 +9,13 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,8 @@ public final class NodeHost implements Host {
     private final Runnable beforeWait;
     private final ServiceTime serviceTime;
     private final SystemTasks system = new OwnTasks();
+    private final AtomicInteger acceptances = new AtomicInteger();
+    private volatile TrustedClock trusted;
 
     /**
      * Creates the {@link Host} through which code on a node starts tasks, waits and reads the time.
@@ -43,7 +48,13 @@ public final class NodeHost implements Host {
         this.environment = environment;
         this.classLoader = classLoader;
         this.beforeWait = beforeWait;
-        this.serviceTime = new ServiceTime(() -> environment.clock().instant(), environment::nanoTime);
+        this.trusted = new TrustedClock(environment, Duration.ZERO, Duration.ZERO);
+        this.serviceTime = new ServiceTime(() -> Instant.ofEpochMilli(trusted.agreed()), environment::nanoTime);
+    }
+
+    /** Replaces the plain wall clock by the one with which this node stamps entries. */
+    public void use(TrustedClock clock) {
+        trusted = clock;
     }
 
     public ServiceTime serviceTime() {
@@ -107,7 +118,40 @@ public final class NodeHost implements Host {
      * Runs Muster's internal tasks on the {@link SystemThreads} if the environment uses them, and otherwise like
      * application tasks.
      */
-    private final class OwnTasks implements SystemTasks {
+    private final class OwnTasks implements SystemTasks, NodeClock {
+        @Override
+        public long timeOfDay() {
+            return trusted.agreed();
+        }
+
+        @Override
+        public long lead() {
+            long now = timeOfDay();
+            return serviceTime.atLeast(now) - now;
+        }
+
+        @Override
+        public long ignoredStep() {
+            return trusted.ignoredStep();
+        }
+
+        @Override
+        public Map<String, Long> groupsAhead() {
+            return serviceTime.groups().unaccepted();
+        }
+
+        @Override
+        public void accept() {
+            trusted.accept();
+            serviceTime.groups().accept();
+            acceptances.incrementAndGet();
+        }
+
+        @Override
+        public int acceptances() {
+            return acceptances.get();
+        }
+
         @Override
         public Thread start(String name, Runnable task) {
             if (!environment.hasSystemThreads()) {

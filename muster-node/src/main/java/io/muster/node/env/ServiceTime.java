@@ -1,5 +1,6 @@
 package io.muster.node.env;
 
+import io.muster.apply.NodeClock;
 import io.muster.codes.NodeCodes;
 import java.lang.System.Logger.Level;
 import java.time.InstantSource;
@@ -7,25 +8,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps the log time of the services running while it is ahead of this node's clock, as it is after a wrong clock was
- * corrected. Log time cannot go back, so it runs a fifth slower until the clock has caught up.
+ * corrected. Log time cannot go back, so it follows the monotonic clock and keeps its lead.
  *
  * <p>All groups of the services share this time, because they pass deadlines to each other. Thread-safe.
  */
 public final class ServiceTime {
-    /**
-     * How far log time must be ahead of the clock before it runs on by itself. With a smaller lead, which ordinary
-     * clock skew can cause, it stands still until the clock catches up.
-     */
-    private static final long LEAD_MIN_MILLIS = 60_000;
-
-    /**
-     * The monotonic nanoseconds per millisecond of log time while that runs ahead. At this rate the time of day catches
-     * up even if the monotonic clock is a tenth too fast.
-     */
-    private static final long NANOS_PER_MILLI = 1_250_000;
 
     private final InstantSource clock;
     private final LongSupplier nanoTime;
+    private final GroupTimes groups = new GroupTimes();
     private volatile Reading latest;
 
     /**
@@ -48,7 +39,7 @@ public final class ServiceTime {
         long reached = runningTime(known);
         long wall = clock.millis();
         long lead = Math.max(reached, logMillis) - wall;
-        boolean runs = lead > (known.runs ? 0 : LEAD_MIN_MILLIS);
+        boolean runs = lead > (known.runs ? NodeClock.CAUGHT_UP_MILLIS : NodeClock.WRONG_MILLIS);
         if (logMillis > reached || runs != known.runs) {
             latest = new Reading(Math.max(reached, logMillis), nanoTime.getAsLong(), runs);
         }
@@ -58,8 +49,18 @@ public final class ServiceTime {
                             Level.WARNING,
                             NodeCodes.CLOCK_DIFFERS + " the log time of the services is " + lead / 1000
                                     + " s ahead of this node's clock, so a clock is or was wrong. Their timers go on,"
-                                    + " a fifth slower, until the clock has caught up");
+                                    + " and times of day follow the present clock");
         }
+    }
+
+    /** Records the log time that a group of the application has reached. */
+    public void followApplication(String group, long logMillis) {
+        groups.follow(group, logMillis, clock.millis());
+    }
+
+    /** Returns the times of the application's groups, which do not run on. */
+    public GroupTimes groups() {
+        return groups;
     }
 
     /** Returns the time of day, or the running log time if that is later. */
@@ -69,6 +70,6 @@ public final class ServiceTime {
     }
 
     private long runningTime(Reading reading) {
-        return reading.millis + (reading.runs ? (nanoTime.getAsLong() - reading.seenAt) / NANOS_PER_MILLI : 0);
+        return reading.millis + (reading.runs ? (nanoTime.getAsLong() - reading.seenAt) / 1_000_000 : 0);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.node.loop;
 
+import io.muster.apply.NodeClock;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
@@ -62,7 +63,10 @@ public record GroupContext(
                                 node.metrics().keyBudget(),
                                 KeyAdmission.WEIGHT_MAX,
                                 () -> Math.max(
-                                        environment.clock().millis(),
+                                        node.peerAdmission()
+                                                .clockGuard()
+                                                .clock()
+                                                .millis(),
                                         state.state().logMillis()),
                                 () -> state.term() >= term.getAsLong(),
                                 () -> node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_MANY_KEYS)))
@@ -79,11 +83,20 @@ public record GroupContext(
         return isService() ? serviceTime.atLeast(millis) : millis;
     }
 
-    /** Reports this group's log time to the shared {@code ServiceTime}, if the group belongs to a Muster service. */
+    /** Reports this group's log time to the shared {@code ServiceTime}. */
     void followLogTime() {
         if (isService()) {
             serviceTime.follow(state.state().logMillis());
+        } else {
+            serviceTime.followApplication(name, state.state().logMillis());
         }
+    }
+
+    /** Returns whether the next write sets the group's log time back to the clock, as an operator has asked. */
+    boolean setsTimeBack() {
+        return serviceTime.groups().maySetBack(name, state.state().logMillis())
+                && Math.abs(node.peerAdmission().clockGuard().skewMillis()) < NodeClock.WRONG_MILLIS
+                && node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_TIME_SET_BACK) == null;
     }
 
     private boolean isService() {

@@ -265,6 +265,9 @@ public final class GroupDriver {
 
     private Payload stamp(EntryKind kind, byte[] envelope) {
         byte[] marked = kind == EntryKind.COMMAND ? versions.mark(envelope) : envelope;
+        if (kind == EntryKind.COMMAND && groupContext.setsTimeBack()) {
+            marked = Envelope.settingTime(marked);
+        }
         return Envelope.stamp(marked, groupContext.leaderMillis());
     }
 

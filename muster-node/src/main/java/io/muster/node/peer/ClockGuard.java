@@ -6,11 +6,13 @@ import io.muster.config.ClusterKeys;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
+import io.muster.node.env.TrustedClock;
 import io.muster.wire.Call;
 import io.muster.wire.DirectCall;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
- * The source of the time that a leader stamps into entries: its own clock, but at most the reference time plus
+ * The source of the time that a leader stamps into entries: its trusted clock, but at most the reference time plus
  * {@code muster.clock.max-skew}. Log time never goes back, so one clock that is far ahead would otherwise fire all
  * timers and expire all sessions.
  *
@@ -53,6 +55,7 @@ public final class ClockGuard implements InstantSource {
     private final long maxSkew;
     private final NodeEnvironment environment;
     private final long origin;
+    private final TrustedClock clock;
     private final Map<Long, Long> offsets = new TreeMap<>();
     private Supplier<? extends Collection<Long>> voters = List::of;
     private BiPredicate<Long, Call> sender = (peer, call) -> false;
@@ -73,6 +76,12 @@ public final class ClockGuard implements InstantSource {
         this.maxSkew = config.get(ClusterKeys.CLOCK_MAX_SKEW).toMillis();
         this.environment = environment;
         this.origin = environment.nanoTime();
+        this.clock = new TrustedClock(environment, Duration.ofMillis(maxSkew), config.get(ClusterKeys.CLOCK_STEP_WAIT));
+    }
+
+    /** Returns the node's time of day. Thread-safe. */
+    public TrustedClock clock() {
+        return clock;
     }
 
     /**
@@ -92,7 +101,7 @@ public final class ClockGuard implements InstantSource {
      * Returns the wall-clock time to report to peers. It is at least 1, because 0 means that a node reports no time.
      */
     long reported() {
-        return Math.max(1, environment.clock().millis());
+        return Math.max(1, clock.millis());
     }
 
     /**
@@ -132,7 +141,7 @@ public final class ClockGuard implements InstantSource {
 
     @Override
     public long millis() {
-        long wall = environment.clock().millis();
+        long wall = clock.millis();
         long now = monotonic();
         if (own == NONE || Math.abs(wall - now - own) > maxSkew / 2) {
             update(wall, now);
@@ -162,7 +171,8 @@ public final class ClockGuard implements InstantSource {
             reference = Math.clamp(agreed, known.get((known.size() - 1) / 2), known.get(known.size() / 2));
             agreed = reference;
         }
-        skew = own - reference;
+        clock.noteVoters(now + reference);
+        skew = own + clock.ignoredStep() - reference;
     }
 
     /**
@@ -174,7 +184,7 @@ public final class ClockGuard implements InstantSource {
         if (now - updatedAt < UPDATE_MILLIS) {
             return;
         }
-        update(environment.clock().millis(), now);
+        update(clock.millis(), now);
         boolean wrong = Math.abs(skew) > maxSkew;
         // The other clocks may have jumped too, so a node that disagrees asks at every update.
         if (wrong || now - queriedAt >= maxSkew / 3) {
@@ -196,6 +206,11 @@ public final class ClockGuard implements InstantSource {
     }
 
     private String warning() {
+        if (clock.ignoredStep() > 0) {
+            return NodeCodes.CLOCK_DIFFERS + " the clock of node " + id + " has jumped " + clock.ignoredStep()
+                    + " ms ahead. Log time ignores that for muster.clock.step-wait. Correct the clock, or run"
+                    + " 'muster clock accept' if it is right";
+        }
         return NodeCodes.CLOCK_DIFFERS + " the clock of node " + id + " is " + Math.abs(skew) + " ms "
                 + (skew > 0 ? "ahead of" : "behind")
                 + " the median of the voters, and muster.clock.max-skew is " + maxSkew

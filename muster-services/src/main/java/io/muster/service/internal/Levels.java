@@ -37,5 +37,10 @@ public final class Levels {
     /** Topics: events that exceed one command, and positions that name a recovery. */
     public static final int LARGE_EVENTS = 2;
 
+    /**
+     * Every group: the time of day apart from log time. Shards: rejections and follow-up jobs. Locks: revoked holds.
+     */
+    public static final int TIME_OF_DAY = 6;
+
     private Levels() {}
 }

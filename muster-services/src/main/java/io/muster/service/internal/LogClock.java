@@ -1,11 +1,12 @@
 package io.muster.service.internal;
 
 import io.muster.Host;
+import io.muster.apply.NodeClock;
 import java.time.Duration;
 import java.time.Instant;
 
 /**
- * Estimates the log time of a group on a node whose clock may differ from the leader's. It is used by one thread.
+ * Estimates the time of a group on a node whose clock may differ from the leader's. It is used by one thread.
  */
 public final class LogClock {
     private final Host host;
@@ -37,7 +38,7 @@ public final class LogClock {
     public void correct(Instant logTime) {
         observed = logTime;
         observedAt = host.nanoTime();
-        offset = Duration.between(host.clock().instant(), logTime);
+        offset = Duration.between(timeOfDay(host), logTime);
     }
 
     /** Moves the estimate forward to a time that the log has reached, if the estimate is earlier. */
@@ -56,13 +57,23 @@ public final class LogClock {
      * Returns the estimated log time. It follows the node's clock when that jumps forward, but not when it jumps back.
      */
     public Instant now() {
-        Instant byTimeOfDay = host.clock().instant().plus(offset);
+        Instant byTimeOfDay = timeOfDay(host).plus(offset);
         Instant byElapsedTime = observed.plusNanos(host.nanoTime() - observedAt);
         return byTimeOfDay.isAfter(byElapsedTime) ? byTimeOfDay : byElapsedTime;
     }
 
     /** Returns this node's estimate of the services' log time, without the corrections that an instance makes. */
     public static Instant now(Host host) {
-        return host.system().logTime(host.clock().instant());
+        return host.system().logTime(timeOfDay(host));
+    }
+
+    /** Returns the time of day by which the services work. */
+    public static Instant timeOfDay(Host host) {
+        return Instant.ofEpochMilli(of(host).timeOfDay());
+    }
+
+    /** Returns the clock of a node. */
+    public static NodeClock of(Host host) {
+        return (NodeClock) host.system();
     }
 }

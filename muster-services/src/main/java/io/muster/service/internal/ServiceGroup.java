@@ -4,8 +4,10 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterNode;
+import io.muster.ServiceException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import io.muster.codes.ServiceCodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -152,6 +154,24 @@ public final class ServiceGroup<C, R> {
             known.checkSupported(command, options);
         }
         return callAtAnyLevel(command, options);
+    }
+
+    /** Like {@link #call}, but returns false if a member may not support the command's level. */
+    public boolean callIfSupported(C command) {
+        try {
+            call(command);
+            return true;
+        } catch (ServiceException e) {
+            if (!e.code().equals(ServiceCodes.GROUP_LEVEL_TOO_LOW)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns the lead of this replica's {@link GroupClock}. */
+    public long clockLead() {
+        return state.clockLead();
     }
 
     /** Like {@link #call}, without an attempt to raise the level first. */

@@ -3,6 +3,7 @@ package io.muster.service.internal;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
+import io.muster.apply.LeadingHandler;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -26,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R> implements CommandHandler {
+public final class ServiceState<C, R> implements CommandHandler, LeadingHandler {
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
     private final TypeCodec<C> commands;
     private final TypeCodec<R> replies;
     private volatile long publishedLevel;
+    private volatile long publishedLead;
     private Class<?> lastCommand = Void.class;
 
     // The command that was last encoded for submission, which {@code fault} need not decode again. The field is not
@@ -83,6 +85,11 @@ public final class ServiceState<C, R> implements CommandHandler {
         return (int) Math.max(1, publishedLevel);
     }
 
+    @Override
+    public long clockLead() {
+        return publishedLead;
+    }
+
     int levelOf(C command) {
         return logic.level(command);
     }
@@ -119,6 +126,9 @@ public final class ServiceState<C, R> implements CommandHandler {
             publishedLevel = bytes[0];
         }
         R reply = logic.apply(command, context);
+        if (publishedLead != tables.clock().lead()) {
+            publishedLead = tables.clock().lead();
+        }
         if (tables.takeEarlierTimer()) {
             context.publish(Timers.Notice.EARLIER);
         }
@@ -215,6 +225,7 @@ public final class ServiceState<C, R> implements CommandHandler {
     @Override
     public void load(InputStream in) {
         tables.load(in);
+        publishedLead = tables.clock().lead();
         publishedLevel = tables.level();
         if (publishedLevel > logic.level()) {
             throw new IllegalStateException("the service '" + kind + "' has applied commands of level " + publishedLevel

@@ -28,6 +28,12 @@ public final class Tables {
     private final List<Timers<?>> timers = new ArrayList<>();
     private final Tokens tokens = new Tokens(counter("token"));
     private final Counter level = counter("level");
+    private final GroupClock clock = new GroupClock(counter("clock-lead"), timers);
+
+    /** Returns the group's time of day. */
+    public GroupClock clock() {
+        return clock;
+    }
 
     /** Declares a table. */
     public <K, V> Table<K, V> table(String name, Class<K> keyType, Class<V> rowType) {

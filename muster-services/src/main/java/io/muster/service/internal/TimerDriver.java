@@ -4,8 +4,10 @@ import io.muster.spi.ScreeningSubscriber;
 import io.muster.spi.Telemetry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Submits a tick on the leader of a group whenever one of its {@link Timers} is due. */
@@ -18,6 +20,7 @@ public final class TimerDriver {
 
     private final ServiceGroup<?, ?> group;
     private final Runnable tick;
+    private final ClockWriter<?> clock;
     private final Driver driver;
     private final Runnable unsubscribe;
     private final LongAdder ticks;
@@ -39,7 +42,8 @@ public final class TimerDriver {
         void close();
     }
 
-    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick, Progress progress) {
+    private TimerDriver(ServiceGroup<?, ?> group, Runnable tick, ClockWriter<?> clock, Progress progress) {
+        this.clock = clock;
         this.group = group;
         this.progress = progress;
         this.tick = tick;
@@ -73,9 +77,16 @@ public final class TimerDriver {
         }
     }
 
-    /** Starts the driver of a group. {@code tick} is the command that fires the due timers when it is applied. */
-    public static <C> TimerDriver start(ServiceGroup<C, ?> group, C tick, Progress progress) {
-        TimerDriver started = new TimerDriver(group, () -> group.call(tick), progress);
+    /**
+     * Starts the driver of a group.
+     *
+     * @param tick the command that fires the due timers
+     * @param setClock returns the command that sets the {@link GroupClock}, unless the group cannot take it yet
+     */
+    public static <C> TimerDriver start(
+            ServiceGroup<C, ?> group, C tick, Function<GroupClock.Reading, Optional<C>> setClock, Progress progress) {
+        TimerDriver started =
+                new TimerDriver(group, () -> group.call(tick), new ClockWriter<>(group, setClock), progress);
         if (!group.onClient()) {
             started.driver.start(started::step);
         }
@@ -84,12 +95,15 @@ public final class TimerDriver {
 
     private Duration step() {
         group.forgetOldResults();
+        Instant now = LogClock.now(group.host());
+        // The group must know of a lead before a tick, or its times of day would come early.
+        clock.step();
         Instant due = group.nextTimer().orElse(null);
         if (due == null) {
             resetGauges();
             return Driver.IDLE;
         }
-        Duration wait = Duration.between(LogClock.now(group.host()), due);
+        Duration wait = Duration.between(now, due);
         long timers = group.timerCount();
         pending.set(timers);
         overdueMillis.set(wait.isNegative() ? -wait.toMillis() : 0);

@@ -1,5 +1,6 @@
 package io.muster.service.internal;
 
+import io.muster.codec.type.Added;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +32,10 @@ public final class Timers<K> {
         EARLIER
     }
 
-    record Due(long time, long order) {}
+    record Due(
+            long time,
+            long order,
+            @Added(level = Levels.TIME_OF_DAY) boolean timeOfDay) {}
 
     Timers(Table<K, Due> table, Counter order) {
         this.table = table;
@@ -48,7 +52,12 @@ public final class Timers<K> {
 
     /** Sets or moves the timer of a key. The time is rounded up to a millisecond. */
     public void set(K key, Instant time) {
-        Due due = new Due(time.plusNanos(999_999).toEpochMilli(), order.next());
+        set(key, time, false);
+    }
+
+    /** Like the other {@code set}. A timer for a {@code timeOfDay} moves with the {@link GroupClock}. */
+    public void set(K key, Instant time, boolean timeOfDay) {
+        Due due = new Due(time.plusNanos(999_999).toEpochMilli(), order.next(), timeOfDay);
         table.put(key, due);
         Due before = queue.lowerKey(due);
         earlier |= before == null || (isFirstCoarse() && before.equals(queue.firstKey()));
@@ -60,6 +69,19 @@ public final class Timers<K> {
      */
     public void coarsen(K key) {
         coarse = key;
+    }
+
+    /** Returns whether a key has a timer for a time of day. */
+    public boolean isTimeOfDay(K key) {
+        Due due = table.find(key);
+        return due != null && due.timeOfDay();
+    }
+
+    void postponeTimesOfDay(long millis) {
+        for (K key : keys().stream().filter(this::isTimeOfDay).toList()) {
+            Due due = table.require(key);
+            table.put(key, new Due(due.time() + Math.min(millis, Long.MAX_VALUE - due.time()), due.order(), true));
+        }
     }
 
     private boolean isFirstCoarse() {
@@ -107,7 +129,8 @@ public final class Timers<K> {
 
     /** Returns a view of the keys whose timers are due, for queries. */
     public Collection<K> dueAt(Instant now) {
-        return queue.headMap(new Due(now.toEpochMilli(), Long.MAX_VALUE), true).values();
+        return queue.headMap(new Due(now.toEpochMilli(), Long.MAX_VALUE, false), true)
+                .values();
     }
 
     /** Returns a view of the keys of all timers, for queries. */

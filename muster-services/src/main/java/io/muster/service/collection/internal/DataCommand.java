@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,10 @@ sealed interface DataCommand {
 
     /** Removes the entries whose time to live has passed. */
     record Tick() implements DataCommand {}
+
+    /** Tells the group the time of day. */
+    @Added(level = Levels.TIME_OF_DAY)
+    record SetClock(GroupClock.Reading reading) implements DataCommand {}
 
     /** Raises the group's command level to 2. */
     @Added(level = Levels.EXPIRY_BY_LOG)

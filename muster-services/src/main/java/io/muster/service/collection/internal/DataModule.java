@@ -28,6 +28,7 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -96,7 +97,11 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                 new DataSpace(group, state.table(), maxBytes),
                 reads,
                 group.startUpgrade(new DataCommand.Upgrade()),
-                TimerDriver.start(group, new DataCommand.Tick(), stalls.timersOf(group)),
+                TimerDriver.start(
+                        group,
+                        new DataCommand.Tick(),
+                        reading -> Optional.of(new DataCommand.SetClock(reading)),
+                        stalls.timersOf(group)),
                 waiters,
                 node.host().system().withCallbacks(() -> group.subscribe(onNotice, onReset)),
                 new CollectionGauges(node.telemetry(), state.table()),

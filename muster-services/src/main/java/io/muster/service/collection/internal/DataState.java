@@ -45,7 +45,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level() {
-        return Levels.QUEUES_AND_LATCHES;
+        return Levels.TIME_OF_DAY;
     }
 
     @Override
@@ -86,6 +86,10 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.Clear clear -> table.removeAll(clear.name(), table.keys(clear.name()), context);
             case DataCommand.Delete delete -> table.removeAll(delete.name(), table.keys(delete.name()), context);
             case DataCommand.Upgrade upgrade -> DONE;
+            case DataCommand.SetClock set -> {
+                tables.clock().set(set.reading(), context);
+                yield DONE;
+            }
             case DataCommand.Tick tick -> table.expire(context);
             case DataCommand.Splice splice -> lists.splice(splice, context);
             case DataCommand.Swap swap -> lists.swap(swap, context);

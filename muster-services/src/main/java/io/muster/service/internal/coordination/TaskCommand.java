@@ -1,15 +1,20 @@
 package io.muster.service.internal.coordination;
 
 import io.muster.codec.type.Added;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 
-/** The commands that change singletons and schedules. Times are milliseconds of log time. */
+/** The commands that change singletons and schedules. Times are milliseconds of the time of day. */
 public sealed interface TaskCommand extends CoordinationCommand {
     /** One attempt at an occurrence or at a triggered run. */
     record Run(long time, int attempt, boolean triggered) {}
 
     /** Fires the due timers. */
     record Tick() implements TaskCommand {}
+
+    /** Tells the group the time of day. */
+    @Added(level = Levels.TIME_OF_DAY)
+    record SetClock(GroupClock.Reading reading) implements TaskCommand {}
 
     /** A command of the holder of a singleton or schedule, which is refused under any other token. */
     sealed interface Fenced extends TaskCommand {

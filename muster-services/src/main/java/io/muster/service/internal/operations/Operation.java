@@ -57,6 +57,8 @@ public enum Operation {
             "write/void",
             "index! group",
             "Voids the write at which a group has stopped, although it may have been answered.")),
+    CLOCK_ACCEPT(change(
+            "clock/accept", "", "Declares the present clocks to be right, and ends the effects of a wrong one.")),
     LOG_COMPACT(change(
                     "log/compact",
                     "group node",

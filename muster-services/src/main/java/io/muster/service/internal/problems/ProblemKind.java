@@ -14,6 +14,7 @@ public enum ProblemKind {
     RELAY_STALLED("Relay stalled", true),
     TASK_NOT_RUNNING("Task not running", true),
     STUCK_WORK("Stuck work", true),
+    WRONG_CLOCK("Wrong clock", true),
     BUDGET_FILLING("Budget filling", false),
     SNAPSHOT_FAILING("Snapshot failing", false),
     BACKUP_FAILING("Backup failing", false),

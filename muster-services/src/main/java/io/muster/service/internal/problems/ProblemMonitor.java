@@ -61,6 +61,7 @@ public final class ProblemMonitor {
     public static ProblemMonitor start(
             MusterNode node, boolean posts, Supplier<Optional<String>> unready, List<ProblemSource> sources) {
         ProblemMonitor monitor = new ProblemMonitor(node, posts, new NodeProblems(node, unready), sources);
+        monitor.add(ClockProblems.start(node));
         node.listen(monitor.status::hear);
         node.requests().serve(TOPIC, body -> new CompletableFuture<byte[]>()
                 .completeAsync(() -> monitor.answer(body), task -> node.host().start("muster-problems", task)));

@@ -3,6 +3,7 @@ package io.muster.service.lock.internal;
 import io.muster.ApplyContext;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -30,6 +31,7 @@ public final class LockTable {
     private final Table<ClaimId, Claim> claims;
     private final Counter arrivals;
     private final Tokens tokens;
+    private final GroupClock clock;
     private final BiConsumer<String, ApplyContext> onVacated;
     private final Map<String, Long> leaseByNode = new HashMap<>();
     private final Map<Long, TreeSet<Long>> requestsByLease = new HashMap<>();
@@ -72,6 +74,7 @@ public final class LockTable {
         this.claims = tables.table("claims", ClaimId.class, Claim.class);
         this.arrivals = tables.counter("arrivals");
         this.tokens = tables.tokens();
+        this.clock = tables.clock();
         this.onVacated = onVacated;
         leases.index((id, before, after) -> {
             if (after != null) {
@@ -217,11 +220,11 @@ public final class LockTable {
         return claims.require(line.holding.firstEntry().getValue()).shared();
     }
 
-    private static long now(ApplyContext context) {
-        return context.time().toEpochMilli();
+    private long now(ApplyContext context) {
+        return clock.timeOfDay(context);
     }
 
-    private static CoordinationReply done(ApplyContext context) {
+    private CoordinationReply done(ApplyContext context) {
         return new CoordinationReply.Done(now(context));
     }
 

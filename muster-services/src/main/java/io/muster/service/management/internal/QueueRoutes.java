@@ -84,7 +84,7 @@ record QueueRoutes(Supplier<Services> services) {
     }
 
     private QueueOperations.QueueInfo shown(QueueStatus queue) {
-        Instant now = LogClock.now(services.get().node().host());
+        Instant now = LogClock.timeOfDay(services.get().node().host());
         QueueLimits limits = queue.limits().orElse(QueueLimits.NONE);
         return new QueueOperations.QueueInfo(
                 queue.name(),

@@ -9,6 +9,7 @@ import io.muster.service.entity.internal.EntityInspection;
 import io.muster.service.entity.internal.MessageSecrets;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.problems.ClockProblems;
 import io.muster.service.lock.LockStatus;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 record ServiceRoutes(Services services) {
     List<Route> routes() {
         return Stream.of(
+                        List.of(Route.change(Operation.CLOCK_ACCEPT, this::acceptClock)),
                         tasks(),
                         new WorkflowRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new QueueRoutes(() -> with(Service.WORKFLOWS)).routes(),
@@ -38,6 +40,16 @@ record ServiceRoutes(Services services) {
                         entityStates())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private void acceptClock(Arguments in) {
+        List<String> silent = new ClockProblems(services.node()).acceptOnAll(in.timeout());
+        if (!silent.isEmpty()) {
+            throw new Rejection(
+                    409,
+                    "only some members have accepted their clocks: start or upgrade " + silent
+                            + ", and repeat the call");
+        }
     }
 
     private List<Route> tasks() {

@@ -52,7 +52,7 @@ final class QueueGauges {
                 long oldest = load(queue).oldest();
                 return oldest == 0
                         ? 0
-                        : Math.max(0, LogClock.now(client.node().host()).toEpochMilli() - oldest) / 1000;
+                        : Math.max(0, LogClock.timeOfDay(client.node().host()).toEpochMilli() - oldest) / 1000;
             });
         }
     }

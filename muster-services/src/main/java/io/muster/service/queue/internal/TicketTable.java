@@ -54,7 +54,7 @@ public final class TicketTable {
      * @param id its identity
      * @param claim its queue
      * @param order the time at which the work was due, in microseconds
-     * @param since the log time of the request
+     * @param since the time of day of the request
      * @param phase how far it has come
      * @param token the shard's token at the latest change
      */
@@ -77,7 +77,7 @@ public final class TicketTable {
         }
     }
 
-    /** The work of one queue in one shard. {@code oldest} is the log time at which the longest wait began, or 0. */
+    /** The work of one queue in one shard. {@code oldest} is the time at which the longest wait began, or 0. */
     record Load(long waiting, long running, long oldest) {
         static final Load NONE = new Load(0, 0, 0);
 
@@ -177,7 +177,7 @@ public final class TicketTable {
     /** Adds the ticket of a step that has none. */
     public void request(long serial, int step, Claim claim, long order, PartContext<?> context) {
         TicketId id = new TicketId(context.shard().number(), serial, step, numbers.next());
-        Ticket ticket = new Ticket(id, claim, order, context.entry().time().toEpochMilli(), Phase.BACKLOG, 0);
+        Ticket ticket = new Ticket(id, claim, order, context.timeOfDay(), Phase.BACKLOG, 0);
         Waiting lane = lanes.get(claim.lane());
         if (lane == null || lane.admits(ticket.place())) {
             offer(ticket, context);

@@ -43,11 +43,14 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level() {
-        return Levels.RATE_PERIODS;
+        return Levels.TIME_OF_DAY;
     }
 
     @Override
     public int level(CoordinationCommand command) {
+        if (command instanceof TaskCommand.SetClock) {
+            return Levels.TIME_OF_DAY;
+        }
         if (command instanceof RateCommand.AddPeriod) {
             return Levels.RATE_PERIODS;
         }

@@ -2,8 +2,10 @@ package io.muster.service.schedule.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterException;
+import io.muster.apply.NodeClock;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
@@ -43,7 +45,8 @@ final class ScheduleLoop {
     private final Tenure tenure;
     private final String name;
     private final long token;
-    private final LogClock clock;
+    private LogClock clock;
+    private long lead;
     private final Schedule schedule;
     private final boolean fromEnd;
 
@@ -57,7 +60,8 @@ final class ScheduleLoop {
             Optional<Boolean> fromEnd,
             TaskTable.Control control,
             long recoveredAt,
-            Instant logTime) {}
+            Instant logTime,
+            long lead) {}
 
     ScheduleLoop(
             ServiceGroup<CoordinationCommand, CoordinationReply> group,
@@ -103,6 +107,10 @@ final class ScheduleLoop {
             return;
         }
         behind = false;
+        if (view.lead() != lead) {
+            lead = view.lead();
+            clock = new LogClock(group.host());
+        }
         clock.atLeast(view.logTime());
         TaskCommand.Run unfinished = view.progress().running();
         if (unfinished != null) {
@@ -129,7 +137,12 @@ final class ScheduleLoop {
     private Optional<View> view() {
         return table.progress(name)
                 .map(progress -> new View(
-                        progress, table.fromEnd(name), table.control(name), table.recoveredAt(), table.logTime()));
+                        progress,
+                        table.fromEnd(name),
+                        table.control(name),
+                        table.recoveredAt(),
+                        table.logTime(),
+                        group.clockLead()));
     }
 
     /** Records the due occurrences that the new declaration would lose, and then replaces the stored one. */
@@ -223,6 +236,12 @@ final class ScheduleLoop {
     }
 
     private boolean skip(Instant first, Backlog backlog) throws InterruptedException {
+        if (group.level() < Levels.TIME_OF_DAY
+                && Duration.between(first, backlog.lastSkipped()).toMillis() > NodeClock.WRONG_MILLIS) {
+            // The clock may be wrong. Only at that level does the group remember the period, and can return to it.
+            group.callIfSupported(new TaskCommand.SetClock(
+                    new GroupClock.Reading(LogClock.of(group.host()).timeOfDay(), false)));
+        }
         return write(new TaskCommand.Skipped(
                 name,
                 token,
@@ -244,7 +263,7 @@ final class ScheduleLoop {
             return;
         }
         RunContext context = new RunContext(tenure, run);
-        registration.runningSince().set(LogClock.now(group.host()));
+        registration.runningSince().set(LogClock.timeOfDay(group.host()));
         Throwable failure = context.attempt(() -> {
             registration.task().run(context);
             return null;

@@ -12,6 +12,7 @@ import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.query.ServiceQuery;
 import io.muster.service.internal.stalls.Stall;
 import io.muster.service.lock.Holder;
@@ -289,16 +290,21 @@ public final class ScheduleService implements ClusterSchedules {
     List<Stall> stalls() {
         return registered.isEmpty()
                 ? List.of()
-                : group.local(() -> registered.entrySet().stream()
-                        .filter(each -> state.locks()
-                                .holder(each.getKey())
-                                .filter(holder ->
-                                        holder.node().equals(group.node().id()))
-                                .isPresent())
-                        .flatMap(each ->
-                                ScheduleStall.of(
-                                        state.tasks(), each.getKey(), each.getValue(), LogClock.now(group.host()))
+                : group.local(
+                        () -> registered.entrySet().stream()
+                                .filter(each -> state.locks()
+                                        .holder(each.getKey())
+                                        .filter(holder -> holder.node()
+                                                .equals(group.node().id()))
+                                        .isPresent())
+                                .flatMap(each -> ScheduleStall.of(
+                                        state.tasks(), each.getKey(), each.getValue(), LogClock.timeOfDay(group.host()))
                                         .stream())
-                        .toList());
+                                .toList());
+    }
+
+    List<Problem> clockProblems() {
+        return group.local(
+                () -> state.tasks().clockProblems(LogClock.of(group.host()).timeOfDay()));
     }
 }

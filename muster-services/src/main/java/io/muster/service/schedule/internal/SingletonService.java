@@ -97,7 +97,7 @@ final class SingletonService implements ClusterSingletons {
         if (last != null) {
             Duration backoff = BACKOFF.after(last.failures());
             Instant until = Instant.ofEpochMilli(last.time()).plus(backoff);
-            tenure.sleep(Waits.min(backoff, Duration.between(LogClock.now(host), until)));
+            tenure.sleep(Waits.min(backoff, Duration.between(LogClock.timeOfDay(host), until)));
         }
         if (tenure.cancelled()) {
             return;

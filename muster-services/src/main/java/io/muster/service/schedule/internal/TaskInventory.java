@@ -57,7 +57,7 @@ public final class TaskInventory {
 
     private TaskStatus status(Kind kind, String stored) {
         Optional<String> node = state.locks().holder(stored).map(Holder::node);
-        Instant now = LogClock.now(group.host());
+        Instant now = LogClock.timeOfDay(group.host());
         State found;
         if (state.tasks().control(stored).paused()) {
             found = State.PAUSED;

@@ -9,6 +9,8 @@ import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
@@ -17,10 +19,11 @@ import io.muster.spi.CommandHandler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Assembles the services of the group {@code muster-locks}: locks, singletons and schedules. */
-public final class TaskModule implements ServiceModule {
+public final class TaskModule implements ServiceModule, ProblemSource {
     private final CoordinationState state = new CoordinationState();
     private final ServiceState<CoordinationCommand, CoordinationReply> handler =
             new ServiceState<>("locks", CoordinationCommand.class, CoordinationReply.class, state);
@@ -59,8 +62,17 @@ public final class TaskModule implements ServiceModule {
                 new ScheduleService(group, state, locks, contexts),
                 new TaskInventory(group, state),
                 stopUpgrade,
-                TimerDriver.start(group, new TaskCommand.Tick(), stalls.timersOf(group)));
+                TimerDriver.start(
+                        group,
+                        new TaskCommand.Tick(),
+                        reading -> Optional.of(new TaskCommand.SetClock(reading)),
+                        stalls.timersOf(group)));
         var unused = stalls.watch(running().schedules()::stalls);
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        findings.add("schedules", running().schedules()::clockProblems);
     }
 
     private Running running() {

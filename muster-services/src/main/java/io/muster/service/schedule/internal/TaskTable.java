@@ -1,14 +1,18 @@
 package io.muster.service.schedule.internal;
 
 import io.muster.ApplyContext;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Recoveries;
+import io.muster.service.internal.SkippedPeriods;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
 import io.muster.service.internal.Timers;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.internal.coordination.TaskCommand.Run;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockTable;
 import io.muster.service.lock.internal.Namespace;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated progress of singletons and schedules, by the name of their lock. The holder computes all times, so
- * apply reads no zone rules. Times are milliseconds of log time.
+ * apply reads no zone rules. Times are milliseconds of the time of day.
  */
 final class TaskTable {
     /** The number of records that a schedule keeps. */
@@ -34,6 +38,7 @@ final class TaskTable {
     private final Tables tables;
     private final LockTable locks;
     private final Recoveries recoveries;
+    private final SkippedPeriods periods;
     private final Table<String, Boolean> fromEnd;
     private final Table<String, Exit> exits;
     private final Table<String, Progress> schedules;
@@ -104,6 +109,7 @@ final class TaskTable {
         this.tables = tables;
         this.locks = locks;
         this.recoveries = new Recoveries(tables);
+        this.periods = new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class));
         this.fromEnd = tables.table("from-end", String.class, Boolean.class);
         this.exits = tables.table("exits", String.class, Exit.class);
         this.schedules = tables.table("schedules", String.class, Progress.class);
@@ -130,6 +136,7 @@ final class TaskTable {
     CoordinationReply apply(TaskCommand command, ApplyContext context) {
         return switch (command) {
             case TaskCommand.Tick tick -> removeAbandoned(context);
+            case TaskCommand.SetClock set -> setClock(set.reading(), context);
             case TaskCommand.Upgrade upgrade -> new CoordinationReply.Done(now(context));
             case TaskCommand.Forget forget ->
                 removeIfVacant(forget.name()) ? new CoordinationReply.Done(now(context)) : new CoordinationReply.Busy();
@@ -140,8 +147,53 @@ final class TaskTable {
         };
     }
 
-    private static long now(ApplyContext context) {
-        return context.time().toEpochMilli();
+    private long now(ApplyContext context) {
+        return tables.clock().timeOfDay(context);
+    }
+
+    private CoordinationReply setClock(GroupClock.Reading reading, ApplyContext context) {
+        if (tables.clock().set(reading, context) != 0 || reading.accepted()) {
+            for (String name : schedules()) {
+                returnToPresent(name, now(context), reading.accepted());
+                context.publish(new Changed(name));
+            }
+        }
+        return new CoordinationReply.Done(now(context));
+    }
+
+    /** Moves a schedule back from the future, as far as that is safe. One that runs is moved when its run ends. */
+    private void returnToPresent(String name, long now, boolean accepted) {
+        Progress row = schedules.require(name);
+        if (row.running() == null && periods.returns(name, reached(name), now, accepted)) {
+            schedules.put(
+                    name,
+                    new Progress(
+                            row.times(),
+                            Math.min(now, row.cursor()),
+                            Math.min(now, row.lastEnd()),
+                            null,
+                            row.recorded()));
+            Control control = control(name);
+            controls.put(name, new Control(control.paused(), Math.min(now, control.resumed()), control.triggered()));
+        }
+    }
+
+    /** Returns the time up to which a schedule runs no further occurrence. */
+    private long reached(String name) {
+        Progress row = schedules.require(name);
+        return Math.max(
+                Math.max(row.cursor(), control(name).resumed()), fromEnd(name).orElse(false) ? row.lastEnd() : 0);
+    }
+
+    /** Returns a problem for each schedule that leaves out future occurrences because of a wrong clock. */
+    List<Problem> clockProblems(long now) {
+        return names.stream()
+                .flatMap(name -> periods
+                        .omission(name, reached(name), now)
+                        .map(cause ->
+                                ProblemKind.WRONG_CLOCK.inCluster("schedule " + Namespace.plain(name), cause, 1, ""))
+                        .stream())
+                .toList();
     }
 
     private CoordinationReply applyFenced(TaskCommand.Fenced command, ApplyContext context) {
@@ -174,6 +226,11 @@ final class TaskTable {
                 }
             }
             case TaskCommand.Started started -> {
+                // A run that has begun or was triggered stays due when the clock is set back.
+                if (tables.clock().lead() > 0
+                        && (progress.running() != null || started.run().triggered())) {
+                    return start(name, progress, started.run(), now);
+                }
                 return started.run().time() > now
                         ? new CoordinationReply.Early(now)
                         : start(name, progress, started.run(), now);
@@ -204,6 +261,14 @@ final class TaskTable {
         if (!accepted) {
             return new CoordinationReply.Busy();
         }
+        if (running == null && !run.triggered() && periods.ranEarly(name, run.time())) {
+            append(
+                    name,
+                    new Progress(progress.times(), run.time(), progress.lastEnd(), null, progress.recorded() + 1),
+                    new RecordRow(
+                            run.time(), run.time(), 1, "SKIPPED", null, "", "it has run early, by a wrong clock"));
+            return new CoordinationReply.Busy();
+        }
         if (running == null && run.triggered()) {
             controls.put(name, new Control(control.paused(), control.resumed(), 0));
         }
@@ -221,11 +286,15 @@ final class TaskTable {
                     ended.name(),
                     new Progress(progress.times(), cursor, lastEnd, null, progress.recorded() + 1),
                     new RecordRow(run.time(), run.time(), 1, ended.outcome(), run, node, ended.detail()));
+            returnToPresent(ended.name(), now, false);
         }
     }
 
     private void skip(Progress progress, TaskCommand.Skipped skipped, String node) {
         if (progress.running() == null && skipped.from() > progress.cursor()) {
+            if (tables.level() >= Levels.TIME_OF_DAY) {
+                periods.skipped(skipped.name(), progress.cursor(), skipped.to());
+            }
             append(
                     skipped.name(),
                     new Progress(progress.times(), skipped.to(), progress.lastEnd(), null, progress.recorded() + 1),
@@ -249,7 +318,7 @@ final class TaskTable {
     private CoordinationReply trigger(String name, ApplyContext context) {
         Control control = control(name);
         // A trigger from before a recovery will be skipped, so a new trigger must not be merged with it.
-        boolean pending = control.triggered() != 0 && control.triggered() >= recoveries.millis();
+        boolean pending = control.triggered() != 0 && control.triggered() >= recoveredAt();
         long time = pending ? control.triggered() : now(context);
         return change(name, new Control(control.paused(), control.resumed(), time), context);
     }
@@ -302,6 +371,7 @@ final class TaskTable {
         recordIds(name).forEach(records::remove);
         schedules.remove(name);
         fromEnd.remove(name);
+        periods.remove(name);
         abandoned.cancel(name);
     }
 
@@ -342,14 +412,14 @@ final class TaskTable {
         return Optional.ofNullable(fromEnd.find(name));
     }
 
-    /** Returns the log time of the last recovery, or 0. */
+    /** Returns the time of the last recovery, or 0. */
     long recoveredAt() {
-        return recoveries.millis();
+        return Math.max(0, recoveries.millis() - tables.clock().lead());
     }
 
-    /** Returns the log time of the last command that this replica has applied. The log may be further ahead. */
+    /** Returns the time of day of the last command that this replica has applied. The log may be further ahead. */
     Instant logTime() {
-        return logTime;
+        return logTime.minusMillis(tables.clock().lead());
     }
 
     /** Returns the stored names of the singletons that have lost their last candidate in the last 30 days. */

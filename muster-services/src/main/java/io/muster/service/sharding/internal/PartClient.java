@@ -199,6 +199,11 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.read(shard, level, state -> query.apply(state.logic(part)));
     }
 
+    /** Like {@code peek}, for a query without a name. */
+    public <T> Optional<T> examine(ShardId shard, Function<P, T> query) {
+        return shards.<Optional<T>>peek(shard, state -> Optional.of(query.apply(state.logic(part))), Optional.empty());
+    }
+
     /** Counts something in this node's replica, without any check or wait; 0 without a replica. For metrics. */
     public long peek(ShardId shard, ToLongFunction<P> query) {
         return shards.peek(shard, state -> query.applyAsLong(state.logic(part)), 0L);

@@ -2,6 +2,7 @@ package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.GroupClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,14 @@ import org.jspecify.annotations.Nullable;
 public interface PartContext<C> {
     /** Returns the context of the log entry. */
     ApplyContext entry();
+
+    /** Returns the shard's clock. */
+    GroupClock clock();
+
+    /** Returns the time of day of the entry in milliseconds. Unlike its log time, it can go back. */
+    default long timeOfDay() {
+        return clock().timeOfDay(entry());
+    }
 
     /** Returns this shard. */
     ShardId shard();

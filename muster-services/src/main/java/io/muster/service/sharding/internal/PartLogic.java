@@ -19,6 +19,14 @@ public interface PartLogic<C, R> {
     /** Fires the part's due timers, at most {@link Timers#PER_TICK} of each set. */
     void tick(PartContext<C> context);
 
+    /**
+     * Reacts to a change of the time of day against log time.
+     *
+     * @param back the milliseconds by which it has gone back; negative if it has gone forward
+     * @param accepted whether an operator has declared it to be right
+     */
+    default void clockSet(long back, boolean accepted, PartContext<C> context) {}
+
     /** Returns the rows that a full shard may evict, or null. At most one part has such rows. */
     default @Nullable FinishedWork finished() {
         return null;

@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -25,6 +26,11 @@ public final class PartTables {
         this.tables = tables;
         this.prefix = part + ".";
         this.shard = shard;
+    }
+
+    /** Returns the shard's clock. */
+    public GroupClock clock() {
+        return tables.clock();
     }
 
     /** Returns the shard. */

@@ -3,6 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ sealed interface ShardCommand {
 
     /** Fires the due timers of all parts. */
     record Tick() implements ShardCommand {}
+
+    /** Tells the group the time of day. */
+    @Added(level = Levels.TIME_OF_DAY)
+    record SetClock(GroupClock.Reading reading) implements ShardCommand {}
 
     /** A part's command: from a caller if the token is 0, otherwise from the leader with this token. */
     record Run(

@@ -5,6 +5,7 @@ import io.muster.apply.ReleasedKeys;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Table;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The command level to which this build upgrades the shards automatically. */
-    static final int LEVEL = Levels.KEPT_FAILURES;
+    static final int LEVEL = Levels.TIME_OF_DAY;
 
     /**
      * The bits by which a recovery's number is shifted left to give {@code numberFloor}. That leaves room for a billion
@@ -117,6 +118,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             case ShardCommand.Run run when run.context() != null -> Levels.JOBS_AND_RETRIES;
             case ShardCommand.RelayPiece piece -> Levels.JOBS_AND_RETRIES;
             case ShardCommand.SetKeyWindow window -> Levels.JOBS_AND_RETRIES;
+            case ShardCommand.SetClock set -> Levels.TIME_OF_DAY;
             case ShardCommand.ReleaseKeys release -> Levels.EVICTION;
             case ShardCommand.Relay relay when relay.afterGap() -> Levels.JOBS_AND_RETRIES;
             default -> 1;
@@ -148,6 +150,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                     case ShardCommand.Begin begin -> begin(begin, entry);
                     case ShardCommand.Upgrade upgrade -> done(() -> upgrade(upgrade));
                     case ShardCommand.Tick tick -> done(() -> parts.values().forEach(part -> part.tick(entry)));
+                    case ShardCommand.SetClock set -> done(() -> setClock(set.reading(), entry));
                     case ShardCommand.Attempt attempt -> attempt(attempt);
                     case ShardCommand.Withdraw withdraw -> done(() -> withdraw(withdraw.token()));
                     case ShardCommand.Relay relay ->
@@ -175,6 +178,13 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
         makeRoom(now);
         return reply;
+    }
+
+    private void setClock(GroupClock.Reading reading, ApplyContext entry) {
+        long back = tables.clock().set(reading, entry);
+        if (back != 0 || reading.accepted()) {
+            parts.values().forEach(part -> part.clockSet(back, reading.accepted(), entry));
+        }
     }
 
     private void upgrade(ShardCommand.Upgrade upgrade) {
@@ -220,14 +230,14 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
     }
 
-    /** Returns the log time of the last entry before the latest recovery, or 0 if it was below command level 4. */
+    /** Returns the time of day of the last entry before the latest recovery, or 0 if it was below command level 4. */
     long rewoundTo() {
-        return rewoundTo.value();
+        return Math.max(0, rewoundTo.value() - tables.clock().lead());
     }
 
     /** Returns whether a release without command level 4 may have led this shard at a log time. */
     boolean precedesLevel4(long time) {
-        return level4Since.value() == 0 || time < level4Since.value();
+        return level4Since.value() == 0 || time + tables.clock().lead() < level4Since.value();
     }
 
     /** Returns the lower bound of all numbers that this shard issues and other shards see. Each recovery raises it. */
@@ -373,6 +383,16 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         void tick(ApplyContext current) {
             entry = current;
             logic.tick(this);
+        }
+
+        void clockSet(long back, boolean accepted, ApplyContext current) {
+            entry = current;
+            logic.clockSet(back, accepted, this);
+        }
+
+        @Override
+        public GroupClock clock() {
+            return tables.clock();
         }
 
         void recovered(ApplyContext current) {

@@ -54,6 +54,9 @@ final class ShardUpgrader {
         if (level2 && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
             return ShardState.LEVEL;
         }
+        if (level2 && current < Levels.KEPT_FAILURES && allConfirm(Levels.KEPT_FAILURES, Duration.ZERO)) {
+            return Levels.KEPT_FAILURES;
+        }
         return level2 && current < Levels.EVICTION && allConfirm(Levels.EVICTION, Duration.ZERO)
                 ? Levels.EVICTION
                 : level2 ? Levels.JOBS_AND_RETRIES : 1;

@@ -14,6 +14,7 @@ import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
@@ -302,6 +303,9 @@ final class Shards {
         return TimerDriver.start(
                 replica(id).group(),
                 new ShardCommand.Tick(),
+                reading -> replica(id).group().level() >= Levels.TIME_OF_DAY
+                        ? Optional.of(new ShardCommand.SetClock(reading))
+                        : Optional.empty(),
                 stalls.timersOf(replica(id).group()));
     }
 

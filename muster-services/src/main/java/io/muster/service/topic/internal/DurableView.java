@@ -66,7 +66,10 @@ record DurableView<T>(
         Stored stored = page.messages().get(position);
         long missed = position == 0 ? page.first() - page.wanted() : 0;
         return new TopicMessage<>(
-                page.offset(position), Instant.ofEpochMilli(stored.millis()), type.decode(stored.value()), missed);
+                page.offset(position),
+                Instant.ofEpochMilli(stored.millis() - stored.lead()),
+                type.decode(stored.value()),
+                missed);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.topic.Retention;
 import java.util.List;
@@ -29,6 +30,10 @@ sealed interface TopicCommand {
     record Delete(String topic) implements TopicCommand {}
 
     record Tick() implements TopicCommand {}
+
+    /** Tells the group the time of day. */
+    @Added(level = Levels.TIME_OF_DAY)
+    record SetClock(GroupClock.Reading reading) implements TopicCommand {}
 
     /** Raises the group to level 2. */
     @Added(level = Levels.LARGE_EVENTS)

@@ -70,7 +70,11 @@ public final class TopicModule implements ServiceModule, Topics {
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
                 group.startUpgrade(new TopicCommand.Upgrade()),
-                TimerDriver.start(group, new TopicCommand.Tick(), stalls.timersOf(group))::stop,
+                TimerDriver.start(
+                        group,
+                        new TopicCommand.Tick(),
+                        reading -> Optional.of(new TopicCommand.SetClock(reading)),
+                        stalls.timersOf(group))::stop,
                 group.subscribe(consumers::onNotice, consumers::wakeAll),
                 consumers::stop,
                 hub::stop));

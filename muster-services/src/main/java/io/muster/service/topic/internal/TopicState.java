@@ -41,12 +41,13 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     @Override
     public int level() {
-        return Levels.LARGE_EVENTS;
+        return Levels.TIME_OF_DAY;
     }
 
     @Override
     public int level(TopicCommand command) {
         return switch (command) {
+            case TopicCommand.SetClock it -> Levels.TIME_OF_DAY;
             case TopicCommand.Upgrade it -> Levels.LARGE_EVENTS;
             case TopicCommand.Piece it -> Levels.LARGE_EVENTS;
             case TopicCommand.Relay it ->
@@ -61,6 +62,10 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
             state.topics.rows().keySet().forEach(this::skipLostOffsets);
         }
         return switch (command) {
+            case TopicCommand.SetClock it -> {
+                state.all.clock().set(it.reading(), context);
+                yield TopicReply.DONE;
+            }
             case TopicCommand.Upgrade() -> TopicReply.DONE;
             case TopicCommand.Piece it -> on(it.topic(), it.type(), context, () -> assemble(it, context));
             case TopicCommand.Publish it ->
@@ -157,7 +162,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         long offset = topic.next();
         for (Bytes value : values) {
             state.messages.put(
-                    new Slot(name, offset++), new Stored(context.time().toEpochMilli(), value));
+                    new Slot(name, offset++),
+                    new Stored(
+                            context.time().toEpochMilli(),
+                            value,
+                            state.all.clock().lead()));
         }
         state.topics.put(name, topic.holding(topic.first(), offset, topic.bytes() + size));
         return TopicReply.done(state.offsets(name).offset(topic.next()));

@@ -1,6 +1,8 @@
 package io.muster.service.topic.internal;
 
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Tables;
@@ -30,7 +32,11 @@ final class TopicTables {
 
     record Slot(String topic, long offset) {}
 
-    record Stored(long millis, Bytes value) {
+    /** A message with its log time, which was {@code lead} ahead of the time of day. */
+    record Stored(
+            long millis,
+            Bytes value,
+            @Added(level = Levels.TIME_OF_DAY) long lead) {
         long size() {
             return value.size() + (long) OVERHEAD;
         }

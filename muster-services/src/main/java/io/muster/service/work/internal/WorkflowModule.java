@@ -122,6 +122,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     @Override
     public void findProblems(Findings findings) {
         started().problems().findProblems(findings);
+        started().schedules().findProblems(findings);
     }
 
     /** Returns the cause of an execution's failure, as the list of problems has it. */

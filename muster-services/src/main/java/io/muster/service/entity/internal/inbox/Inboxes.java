@@ -12,7 +12,6 @@ import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardPart;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -71,7 +70,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
      * @param state its delivery state
      * @param position its place in the inbox, unique in the shard
      * @param token the fencing token of the shard's leader when the message was queued; 0 unless it is queued
-     * @param since the log time at which it entered its state
+     * @param since the time of day at which it entered its state
      * @param failures the number of failed deliveries
      * @param failure the last failure
      */
@@ -227,7 +226,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
     }
 
     private Receipt enqueue(InboxCommand.Enqueue enqueue, PartContext<InboxCommand> context) {
-        long now = now(context);
+        long now = context.timeOfDay();
         long position = nextPosition(context);
         String id = enqueue.id().isEmpty() ? MessageIds.of(context.shard(), position) : enqueue.id();
         Message earlier = context.level() >= Levels.JOBS_AND_RETRIES ? messages.find(id) : null;
@@ -242,7 +241,10 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         long time = Math.max(enqueue.notBefore(), enqueue.delay() > 0 ? now + enqueue.delay() + 1 : 0);
         if (time > now) {
             messages.put(id, new Message(id, enqueue.call(), StoredMessage.State.DELAYED, position, 0, now, 0, ""));
-            due.set(id, Instant.ofEpochMilli(time));
+            due.set(
+                    id,
+                    context.clock().logTime(time),
+                    context.level() >= Levels.TIME_OF_DAY && time == enqueue.notBefore());
         } else {
             queue(id, enqueue.call(), position, 0, "", context);
         }
@@ -264,7 +266,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                         StoredMessage.State.QUEUED,
                         position,
                         context.token(),
-                        now(context),
+                        context.timeOfDay(),
                         failures,
                         failure));
         context.wakeWorker(call.to());
@@ -308,7 +310,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
                         state,
                         message.position(),
                         0,
-                        now(context),
+                        context.timeOfDay(),
                         message.failures() + 1,
                         failed.failure()));
         due.set(message.id(), context.entry().time().plus(dead ? DEAD_KEPT : Duration.ofMillis(failed.backoff())));

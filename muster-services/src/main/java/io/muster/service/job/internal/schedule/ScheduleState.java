@@ -2,9 +2,13 @@ package io.muster.service.job.internal.schedule;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.SkippedPeriods;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.job.Overlap;
 import io.muster.service.job.StoredSchedules;
 import io.muster.service.sharding.internal.PartContext;
@@ -43,6 +47,8 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     private final Table<String, Progress> progress;
     private final Timers<String> timers;
     private final Counter revisions;
+    private final SkippedPeriods periods;
+    private final GroupClock clock;
     private final TreeSet<String> names = new TreeSet<>();
     private final TreeSet<String> due = new TreeSet<>();
     private final TreeMap<String, Long> targets = new TreeMap<>();
@@ -74,6 +80,9 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         progress = tables.table("progress", String.class, Progress.class, (name, row) -> 0);
         timers = tables.timers("timers", String.class);
         revisions = tables.counter("revisions");
+        periods =
+                new SkippedPeriods(tables.table("skipped", String.class, SkippedPeriods.Row.class, (name, row) -> 200));
+        clock = tables.clock();
         definitions.index((name, before, after) -> {
             if (before != null) {
                 targets.merge(before.target().type(), -1L, (one, other) -> one + other == 0 ? null : one + other);
@@ -104,19 +113,22 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
 
     @Override
     public ScheduleCommand.Reply apply(ScheduleCommand command, PartContext<ScheduleCommand> context) {
-        long now = context.entry().time().toEpochMilli();
+        long now = context.timeOfDay();
         return switch (command) {
             case ScheduleCommand.Put put -> put(put, now, context);
             case ScheduleCommand.Delete delete -> {
                 timers.cancel(delete.name());
                 progress.remove(delete.name());
+                periods.remove(delete.name());
                 grantAll(delete.name(), context);
                 yield definitions.remove(delete.name()) == null
                         ? ScheduleCommand.Reply.UNKNOWN
                         : ScheduleCommand.Reply.OK;
             }
             case ScheduleCommand.Pause pause ->
-                change(pause.name(), context, row -> (row.paused() && !pause.paused() ? row.from(now) : row)
+                change(pause.name(), context, row -> (row.paused() && !pause.paused()
+                                ? row.from(Math.max(now, row.cursor()))
+                                : row)
                         .withPause(pause.paused()));
             case ScheduleCommand.Backfill backfill -> backfill(backfill, now, context);
             case ScheduleCommand.Fire fire -> {
@@ -201,7 +213,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
      * change.
      */
     private void store(String name, Progress given, PartContext<?> context) {
-        long now = context.entry().time().toEpochMilli();
+        long now = context.timeOfDay();
         Overlap overlap = definitions.require(name).times().overlap();
         Progress row = grantTurns(name, given, overlap, context);
         boolean plan = row.next() == 0
@@ -211,7 +223,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         if (plan || row.paused() || row.next() <= now || row.next() == Times.NEVER) {
             timers.cancel(name);
         } else {
-            timers.set(name, Instant.ofEpochMilli(row.next()));
+            timers.set(name, clock.logTime(row.next()));
         }
         if (plan) {
             context.wakeWorker(Notice.DUE);
@@ -282,22 +294,60 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         boolean waits = definition.times().overlap() != Overlap.ALLOW;
         Progress.Running running = row.running();
         long last = row.counts().last();
-        for (long time : plan.starts()) {
+        List<Long> starts = startsOf(plan, row, context);
+        for (long time : starts) {
             start(plan.name(), time, waits, context);
             running = waits ? new Progress.Running(definition.target().type(), time, plan.backfilled()) : running;
             last = time;
         }
         var counts = new Progress.Counts(
-                row.counts().started() + plan.starts().size(), row.counts().skipped() + plan.skipped(), last);
+                row.counts().started() + starts.size(),
+                row.counts().skipped() + plan.skipped() + plan.starts().size() - starts.size(),
+                last);
         store(
                 plan.name(),
                 new Progress(0, plan.cursor(), plan.next(), 0, row.paused(), running, plan.backfill(), counts),
                 context);
     }
 
+    /** Records the period that a plan skips, and returns its occurrences without those that have run early. */
+    private List<Long> startsOf(Plan plan, Progress row, PartContext<?> context) {
+        long skippedTo = plan.backfilled() || plan.starts().isEmpty()
+                ? plan.cursor()
+                : plan.starts().getFirst() - 1;
+        if (context.level() >= Levels.TIME_OF_DAY && row.next() != 0 && row.next() <= skippedTo) {
+            periods.skipped(plan.name(), row.cursor(), skippedTo);
+        }
+        return plan.starts().stream()
+                .filter(time -> plan.backfilled() || !periods.ranEarly(plan.name(), time))
+                .toList();
+    }
+
+    @Override
+    public void clockSet(long back, boolean accepted, PartContext<ScheduleCommand> context) {
+        long now = context.timeOfDay();
+        for (String name : names) {
+            Progress row = progress.require(name);
+            store(name, periods.returns(name, row.cursor(), now, accepted) ? row.from(now) : row, context);
+        }
+    }
+
+    /** Returns a problem for each schedule that leaves out future occurrences because of a wrong clock. */
+    List<Problem> clockProblems(long now) {
+        return clock.lead() == 0
+                ? List.of()
+                : names.stream()
+                        .flatMap(name -> periods
+                                .omission(name, progress.require(name).cursor(), now)
+                                .map(cause ->
+                                        ProblemKind.WRONG_CLOCK.inCluster("stored schedule " + name, cause, 1, ""))
+                                .stream())
+                        .toList();
+    }
+
     private void start(String name, long time, boolean waits, PartContext<?> context) {
         StoredStart target = definitions.require(name).target();
-        long order = context.entry().time().toEpochMilli() * 1000;
+        long order = context.timeOfDay() * 1000;
         StoredStart start = target.revised(
                 target.version(), target.retention(), target.options().queue(), order);
         Occurrences.start(

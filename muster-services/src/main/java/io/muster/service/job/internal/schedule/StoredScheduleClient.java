@@ -6,7 +6,9 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.JobType;
 import io.muster.service.job.StoredSchedule;
@@ -98,6 +100,15 @@ public final class StoredScheduleClient implements StoredSchedules {
                         .mapToLong(shard -> parts.peek(shard, ScheduleState::size))
                         .sum());
         shards.lead(ScheduleState.PART, leader -> new ScheduleWorker(leader, catalog, checkRoom, stalls));
+    }
+
+    /** Adds the schedules in this node's shards on which a wrong clock still has an effect. */
+    public void findProblems(Findings findings) {
+        long now = LogClock.of(client.node().host()).timeOfDay();
+        for (ShardId shard : client.layout().of(ShardId.DEFAULT_GROUP)) {
+            findings.addIfHeld(
+                    "schedules in " + shard.name(), () -> client.examine(shard, state -> state.clockProblems(now)));
+        }
     }
 
     private ShardId shard(String name) {

@@ -154,24 +154,30 @@ public final class ClosedRuns extends Rows {
         return row;
     }
 
-    /** Adds a closed execution, with only the data that the given command level stores. */
-    void add(RunKey key, JournalTables.Copy copy, int level) {
+    /** Adds an execution that has closed at a log time, with only the data that the given command level stores. */
+    void add(RunKey key, JournalTables.Copy copy, int level, long closed) {
         add(
                 key,
                 copy,
                 level >= Levels.JOBS_AND_RETRIES,
-                level >= Levels.EVICTION ? Terms.of(key, copy.execution(), false) : null);
+                level >= Levels.EVICTION ? Terms.of(key, copy.execution(), false) : null,
+                closed);
     }
 
     /** Gives an execution another body and other terms. */
     void replace(ClosedEntry entry, JournalTables.Copy copy, @Nullable Terms terms) {
         remove(entry);
-        add(entry.key(), copy, entry.listed(), terms);
+        add(
+                entry.key(),
+                copy,
+                entry.listed(),
+                terms,
+                entry.closed() == 0 ? copy.execution().updated() : entry.closed());
     }
 
-    private void add(RunKey key, JournalTables.Copy copy, boolean listed, @Nullable Terms terms) {
+    private void add(RunKey key, JournalTables.Copy copy, boolean listed, @Nullable Terms terms, long closed) {
         Execution run = copy.execution();
-        long expires = run.updated() + (terms == null ? run.origin().spec().retention() : terms.retention());
+        long expires = closed + (terms == null ? run.origin().spec().retention() : terms.retention());
         Bytes body;
         try {
             body = Bytes.of(BODIES.encode(copy));
@@ -181,7 +187,7 @@ public final class ClosedRuns extends Rows {
             }
             // Drops the journal, because an exception would halt the replica. A journal can be this large because
             // command level 1 does not bound the results of parallel steps.
-            add(key, copy.withoutJournal(), listed, terms);
+            add(key, copy.withoutJournal(), listed, terms, closed);
             return;
         }
         Attachments.Kept staying = terms == null ? null : copy.kept().forCallers();

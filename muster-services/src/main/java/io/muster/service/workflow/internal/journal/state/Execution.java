@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param length the highest recorded position, plus one
  * @param bytes the estimated size of the journal
  * @param token the shard's token at the latest progress; under another token the run is inherited
- * @param updated the log time of the latest change
+ * @param updated the time of day of the latest change
  * @param status the code's status text
  * @param stall why a running execution makes no progress, or which signals a closed one never read; or empty
  * @param failure the latest failure, or empty

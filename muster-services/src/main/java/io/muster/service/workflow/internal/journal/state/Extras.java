@@ -41,7 +41,7 @@ public record Extras(
      *
      * @param attributes the attributes for searches
      * @param context the values of the context carriers
-     * @param deadline the log time of the cancellation, or 0
+     * @param deadline the time of day of the cancellation, or 0
      * @param firstSignalKey the idempotency key of the signal that came with the start, or empty
      * @param admission its queue, its queue key and its priority; or null
      * @param schedule the stored schedule that has started it, or null
@@ -176,6 +176,10 @@ public record Extras(
     /** Returns whether a step had no row at the latest retry, so that an activity may have been in flight there. */
     public boolean mayHaveBegun(int slot) {
         return earlierRounds.containsKey(slot);
+    }
+
+    Extras withDeadline(long time) {
+        return new Extras(given.withDeadline(time), round, earlierRounds, compensations, retryPoint, tail, awaitsTurn);
     }
 
     Extras withTurn(ScheduleRef schedule, boolean awaited) {

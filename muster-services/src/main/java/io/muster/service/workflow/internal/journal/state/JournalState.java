@@ -224,7 +224,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         JournalTables.Copy copy = tables.closed.find(explain.key());
         if (copy != null && copy.execution().updated() == explain.updated() && !RetryPlan.lacksJournal(copy)) {
             tables.closed.delete(explain.key());
-            tables.closed.add(explain.key(), copy.explained(explain), 4);
+            tables.closed.add(explain.key(), copy.explained(explain), 4, explain.updated());
         }
         return JournalReply.OK;
     }
@@ -334,7 +334,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         JournalCommand.Launch launch = start.launch();
         // A child's id derives from its key, so its SQL steps keep their keys if it starts again after a restore.
         UUID runId = parent == null ? context.entry().nextUuid() : start.key().childRunId();
-        long now = context.entry().time().toEpochMilli();
+        long now = context.timeOfDay();
         long begun = launch == null ? now : Math.max(now + launch.delay(), launch.notBefore());
         Origin origin = new Origin(
                 tables.serials.next(),
@@ -412,6 +412,11 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
             freed += tables.closed.dropJournal();
         }
         return JournalReply.OK;
+    }
+
+    @Override
+    public void clockSet(long back, boolean accepted, PartContext<JournalCommand> context) {
+        new RunTimes(tables, context).setBack(back);
     }
 
     @Override

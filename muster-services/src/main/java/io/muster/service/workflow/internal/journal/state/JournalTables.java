@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal.journal.state;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Counter;
+import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
@@ -78,6 +79,7 @@ public final class JournalTables {
     final Table<SignalKey, Signal> signals;
     final Timers<Slot.Key> timers;
     final Counter serials;
+    public final GroupClock clock;
 
     private final Map<Long, RunKey> bySerial = new HashMap<>();
     private final Map<WorkflowState, TreeSet<RunKey>> byState = new EnumMap<>(WorkflowState.class);
@@ -128,6 +130,7 @@ public final class JournalTables {
 
     JournalTables(PartTables tables, ClosedStore store, ScheduleRef.Sender schedules) {
         this.schedules = schedules;
+        clock = tables.clock();
         allowance = tables.counter("allowance");
         closed = new ClosedRuns(store, tables.shard().name(), allowance, search);
         attachments = new Attachments(tables);
@@ -251,7 +254,7 @@ public final class JournalTables {
         }
         copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
         executions.remove(key);
-        closed.add(key, copy, level);
+        closed.add(key, copy, level, run.updated() + clock.lead());
         scheduleExpiry();
     }
 
@@ -403,7 +406,7 @@ public final class JournalTables {
     private String waitingFor(Execution run) {
         Optional<Instant> delayed = timers.due(new Slot.Key(run.serial(), DELAY));
         if (delayed.isPresent()) {
-            return "its start at " + delayed.get();
+            return "its start at " + delayed.get().minusMillis(clock.lead());
         }
         for (TicketTable.Ticket ticket :
                 run.stall().isEmpty() ? tickets.of(run.serial()) : List.<TicketTable.Ticket>of()) {
@@ -420,7 +423,7 @@ public final class JournalTables {
                 + Slot.describe(slot.kind(), slot.name())
                 + (slot.kind() == HistoryEntry.Kind.CHILD ? " with the key " + run.stepKey(await.slot(), slot) : "")
                 + timers.due(new Slot.Key(run.serial(), await.slot()))
-                        .map(time -> " until " + time)
+                        .map(time -> " until " + time.minusMillis(clock.lead()))
                         .orElse("");
     }
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param generation how often the execution has continued as new
  * @param spec the version, retention and input
  * @param inputHash the first 64 bits of the SHA-256 of the first input
- * @param started the log time at which the execution began
- * @param begun the log time at which this run began
+ * @param started the time of day at which the execution began
+ * @param begun the time of day at which this run began
  * @param token the shard's token at that time
  * @param parent the step that awaits this execution, or null
  */
@@ -71,6 +71,10 @@ public record Origin(
     /** Returns the idempotency key of an activity, or the key of a child. {@code round} counts earlier retries. */
     public String stepKey(int slot, int round) {
         return runName() + ":" + slot + (round == 0 ? "" : "r" + round);
+    }
+
+    Origin withBegun(long time) {
+        return new Origin(serial, runId, generation, spec, inputHash, started, time, token, parent);
     }
 
     Origin withParent(Parent next) {

@@ -8,7 +8,6 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.RecordedArguments;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -24,7 +23,10 @@ final class RunEdit {
     final RunKey key;
     final SignalBuffer signals;
     private final Execution before;
+
+    /** The time of day. */
     final long now;
+
     Origin origin;
     WorkflowState state;
     Execution.Cancel cancel;
@@ -61,7 +63,7 @@ final class RunEdit {
         this.key = key;
         this.before = before;
         signals = new SignalBuffer(tables, key);
-        now = context.entry().time().toEpochMilli();
+        now = context.timeOfDay();
         origin = before.origin();
         state = before.state();
         cancel = before.cancel();
@@ -233,10 +235,15 @@ final class RunEdit {
         }
     }
 
-    void scheduleDeadline() {
+    /** Sets a timer. If the clock is corrected, a {@code fixed} one keeps its time, and another its duration. */
+    void setTimer(int slot, long timeOfDay, boolean fixed) {
+        tables.timers.set(at(slot), tables.clock.logTime(timeOfDay), fixed && context.level() >= Levels.TIME_OF_DAY);
+    }
+
+    void scheduleDeadline(boolean fixed) {
         long deadline = extras.given().deadline();
         if (deadline != 0) {
-            tables.timers.set(at(JournalTables.DEADLINE), Instant.ofEpochMilli(deadline));
+            setTimer(JournalTables.DEADLINE, deadline, fixed);
         }
     }
 

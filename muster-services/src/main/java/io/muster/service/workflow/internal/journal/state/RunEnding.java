@@ -112,7 +112,7 @@ record RunEnding(RunEdit run) {
 
     void close(WorkflowState end, Bytes value, String reason) {
         if (run.context.level() >= Levels.KEPT_FAILURES && skipsCompensations()) {
-            run.tables.losses.add(run.key, LossTable.Kind.UNCOMPENSATED, run.now);
+            run.tables.losses.add(run.key, LossTable.Kind.UNCOMPENSATED, run.now + run.tables.clock.lead());
         }
         endOpenSteps();
         keepFirstInput();
@@ -159,6 +159,7 @@ record RunEnding(RunEdit run) {
         endOpenSteps();
         keepFirstInput();
         run.truncate(0);
+        boolean fixed = run.tables.timers.isTimeOfDay(run.at(JournalTables.DEADLINE));
         endRun(false);
         run.origin = new Origin(
                 run.tables.serials.next(),
@@ -170,7 +171,7 @@ record RunEnding(RunEdit run) {
                 run.now,
                 run.context.token(),
                 run.origin.parent());
-        run.scheduleDeadline();
+        run.scheduleDeadline(fixed);
         run.extras = run.extras.with(null, null);
         run.lastWait = 0;
         run.failure = "";

@@ -201,7 +201,7 @@ record RunRewind(RunEdit run) {
                 null,
                 tail,
                 false);
-        run.scheduleDeadline();
+        run.scheduleDeadline(true);
         run.cancel = Execution.Cancel.NONE;
         run.state = WorkflowState.RUNNING;
         run.token = run.context.token();

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param fault the latest failure, or null
  * @param attempts the recorded attempts at an activity
  * @param forgiven the attempts before the latest resumption, which do not count against the retries
- * @param time the log time of the latest change
+ * @param time the time of day of the latest change
  * @param token the shard's token at that time
  * @param arguments the arguments of an activity or the input of a child, or null
- * @param deadline the log time at which a wait for a signal ends, or 0
+ * @param deadline the time of day at which a wait for a signal ends, or 0
  * @param mark what else a later command must know of the step, or null
  * @param trace when and where it has run, or null
  */
@@ -179,6 +179,23 @@ public record Slot(
     /** Returns how long a wait for a signal could still have lasted. */
     public Duration timeLeft() {
         return Duration.ofMillis(Math.max(0, deadline - time));
+    }
+
+    Slot setBack(long millis) {
+        return new Slot(
+                kind,
+                name,
+                phase,
+                value,
+                fault,
+                attempts,
+                forgiven,
+                time - millis,
+                token,
+                arguments,
+                deadline == 0 ? 0 : deadline - millis,
+                mark,
+                trace == null ? null : trace.setBack(millis));
     }
 
     Slot resumed() {

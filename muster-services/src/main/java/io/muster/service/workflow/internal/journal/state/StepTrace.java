@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the journal keeps of a step for operators, and for the keys of steps that run again.
  *
- * @param started the log time at which the step or its first attempt began; 0 after a resumption
+ * @param started the time of day at which the step or its first attempt began; 0 after a resumption
  * @param node the node of an activity's latest attempt, or null
  * @param round the number of retries and restarts before the step was made
  * @param earlier the failed attempts before the latest attempt, or null
@@ -69,6 +69,10 @@ public record StepTrace(
                 queued,
                 key,
                 succeededBefore);
+    }
+
+    StepTrace setBack(long millis) {
+        return new StepTrace(started == 0 ? 0 : started - millis, node, round, earlier, queued, key, succeededBefore);
     }
 
     StepTrace resumed() {

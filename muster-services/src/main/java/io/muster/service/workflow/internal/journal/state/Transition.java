@@ -6,7 +6,6 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
 import io.muster.service.workflow.internal.WorkflowEngine;
-import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -104,13 +103,14 @@ record Transition(RunEdit run) {
 
     /** Sets the timers of a new execution, and gives it its first signal. */
     void launch(JournalCommand.Launch launch) {
-        run.scheduleDeadline();
+        boolean fixedStart = launch.notBefore() > run.now;
+        run.scheduleDeadline(fixedStart || launch.timeLimit() == 0);
         if (launch.signal() != null) {
             run.signals.add(launch.signal().name(), launch.signal().value());
         }
         if (run.origin.begun() > run.now) {
             run.state = WorkflowState.WAITING;
-            run.tables.timers.set(run.at(JournalTables.DELAY), Instant.ofEpochMilli(run.origin.begun()));
+            run.setTimer(JournalTables.DELAY, run.origin.begun(), fixedStart);
         } else {
             run.wake = true;
             run.tickets().awaitFirstPermit(run.tickets().orderOfStart());
@@ -153,7 +153,7 @@ record Transition(RunEdit run) {
             run.failure = "";
         }
         if (phase == Slot.Phase.BACKOFF) {
-            run.tables.timers.set(run.at(attempt.slot()), Instant.ofEpochMilli(run.now + attempt.retryAfter()));
+            run.setTimer(attempt.slot(), run.now + attempt.retryAfter(), false);
         } else {
             run.ended(attempt.slot());
         }
@@ -184,7 +184,7 @@ record Transition(RunEdit run) {
             return;
         }
         if (step.limit() >= 0) {
-            run.tables.timers.set(run.at(slot), Instant.ofEpochMilli(run.now + step.limit()));
+            run.setTimer(slot, run.now + step.limit(), false);
         }
         JournalCommand.Wait then = step.then();
         // A cancellation that was accepted first wins over a signal or a step that is already there.
@@ -283,7 +283,7 @@ record Transition(RunEdit run) {
         boolean late = run.tables
                 .timers
                 .due(run.at(awaited))
-                .filter(due -> due.toEpochMilli() < run.now)
+                .filter(due -> due.isBefore(run.context.entry().time()))
                 .isPresent();
         if (row != null && wanted && !late) {
             run.fill(awaited, row, Slot.Phase.OK, value, null);

@@ -26,7 +26,7 @@ final class FailingSteps {
         JournalTables tables = state.tables();
         return tables.failing().stream()
                 .limit(EXAMINED_MAX)
-                .flatMap(step -> Stream.ofNullable(stall(tables, step, now)))
+                .flatMap(step -> Stream.ofNullable(stall(tables, step, now - tables.clock.lead())))
                 .toList();
     }
 
