@@ -31,6 +31,7 @@ import io.muster.node.membership.AdminRequest;
 import io.muster.node.membership.MembershipCoordinator;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.peer.NodeMetadataWriter;
+import io.muster.node.shutdown.EarlySnapshots;
 import io.muster.node.shutdown.QuorumHold;
 import io.muster.node.shutdown.StoppingPeers;
 import io.muster.node.state.Applier;
@@ -68,6 +69,7 @@ final class NodeRuntime implements RunningNode {
     private final MetricsCollector metrics;
     private final NodeHealth health;
     private final StoppingPeers stoppingPeers;
+    private final EarlySnapshots earlySnapshots;
     private final Host host;
     private final NodeNetwork network;
     private final Administrator administration;
@@ -98,6 +100,7 @@ final class NodeRuntime implements RunningNode {
         this.temporaryMembers = new TemporaryMembers(parts, requests, host, members::removeTemporary);
         temporaryMembers.start();
         this.health = parts.health();
+        this.earlySnapshots = new EarlySnapshots(parts, loop, closing::get);
         parts.events().describe(id(), List.copyOf(parts.table().staticGroups().keySet()));
         this.stoppingPeers = new StoppingPeers(requests, parts.environment(), health::isStopAnnounced);
     }
@@ -199,6 +202,7 @@ final class NodeRuntime implements RunningNode {
     @Override
     public void prepareToClose() {
         health.announceStop();
+        earlySnapshots.start(host);
     }
 
     @Override
