@@ -32,7 +32,7 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, Mach
 
     @Override
     public long content() {
-        return ApplicationContent.of(List.of(machine)).hash();
+        return ApplicationContent.ofMachine(machine).hash();
     }
 
     /** Returns the outline of any state machine. Its {@code codeVersion()} says whether its commands have changed. */

@@ -1,74 +1,61 @@
 package io.muster.bytecode;
 
+import io.muster.bytecode.LoaderScan.Location;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Method;
 import java.net.URL;
-import java.net.URLConnection;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.WeakHashMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes the name and the content of every file on the class path and the module path of an application. The JDK,
- * Muster, configuration and build metadata do not count. Neither do paths, jar names and timestamps. This class is
- * immutable.
+ * Muster, and the known paths of configuration and build metadata do not count. Neither do locations, jar names and
+ * timestamps. {@link #with} adds what the writes read of the rest. This class is immutable.
  *
  * <p>A directory that contains the working directory or a data directory may gain files at run time. In it, only the
- * classes and service files count, and the resources that reachable classes name in string constants. A data directory
- * is recognized by its file {@code node.id}, so that file must exist before the first call. In a location that cannot
- * be listed, only the reachable classes and the resources that they name count.
+ * classes and service files count, and the resources that reachable code names. A data directory is recognized by its
+ * file {@code node.id}, so that file must exist before the first call.
  */
 public final class ApplicationContent {
-    /**
-     * Caches the scans by class loader, because a development mode loads changed classes from the same location. The
-     * values do not refer to the loader, so it can be collected.
-     */
-    private static final Map<ClassLoader, Map<Set<String>, Scan>> SCANS = new WeakHashMap<>();
+    private static final int FILES_MAX = 256;
+    private static final int NAME_LENGTH_MAX = 120;
+    private static final String PROPERTY = "property ";
+    private static final Pattern FILE_NAME = Pattern.compile("[\\w./-]+\\.\\w+");
 
     private final List<Class<?>> roots;
-    private final Map<Path, Sums> listed = new HashMap<>();
-    private final Set<Path> ownLocations = new HashSet<>();
-    private final Map<String, Long> unlistedOwnFiles = new HashMap<>();
-    private boolean partial;
-    private long ownClasses;
-    private long others;
+    private final List<LoaderScan> scans;
+    private final Map<Path, Location> listed;
+    private final Map<String, Long> hashes;
+    private final long former;
 
-    /** The hashes of the classes and of the other files of one location. */
-    private record Sums(long classes, long others, boolean writtenAtRunTime) {}
-
-    /** The hashes of a class loader's locations. {@code partial} is true if some of their files are not listed. */
-    private record Scan(Map<Path, Sums> listed, boolean partial) {}
-
-    private ApplicationContent(List<Class<?>> roots) {
-        this.roots = List.copyOf(roots);
-        for (Class<?> root : roots) {
-            if (!Classes.isOfJdk(root)) {
-                Scan scan = scanOf(root.getClassLoader());
-                scan.listed().forEach(listed::putIfAbsent);
-                Path location = ClassPath.path(ClassPath.codeSource(root));
-                partial |= scan.partial() || location == null;
-                if (location != null) {
-                    ownLocations.add(location);
-                }
-            }
-        }
-        listed.forEach((location, sums) -> {
-            ownClasses += ownLocations.contains(location) ? sums.classes() : 0;
-            others += sums.others() + (ownLocations.contains(location) ? 0 : sums.classes());
-        });
-        if (partial) {
-            addReachedFiles();
-        }
+    private ApplicationContent(
+            List<Class<?>> roots,
+            List<LoaderScan> scans,
+            Map<Path, Location> listed,
+            Map<String, Long> hashes,
+            long former) {
+        this.roots = roots;
+        this.scans = scans;
+        this.listed = listed;
+        this.hashes = hashes;
+        this.former = former;
     }
 
     /**
@@ -77,168 +64,172 @@ public final class ApplicationContent {
      * @param roots the classes of the replicated beans, or the class of a state machine
      */
     public static ApplicationContent of(List<Class<?>> roots) {
-        return new ApplicationContent(roots);
+        List<LoaderScan> scans = new ArrayList<>();
+        roots.stream()
+                .filter(root -> !Classes.isOfJdk(root))
+                .collect(Collectors.groupingBy(Class::getClassLoader, LinkedHashMap::new, Collectors.toList()))
+                .forEach((loader, some) -> scans.add(LoaderScan.of(loader, some)));
+        Map<Path, Location> listed = new HashMap<>();
+        Map<String, Location> further = new HashMap<>();
+        for (LoaderScan scan : scans) {
+            scan.listed.forEach(listed::putIfAbsent);
+            scan.further.forEach(further::putIfAbsent);
+        }
+        Map<String, Long> hashes = scans.stream().anyMatch(scan -> scan.partial)
+                ? new UnlistedFiles(roots, listed).find()
+                : new HashMap<>();
+        long former = sum(hashes)
+                + listed.values().stream()
+                        .mapToLong(location -> location.former)
+                        .sum();
+        Stream.concat(listed.values().stream(), further.values().stream())
+                .forEach(location -> location.hashes.forEach((name, hash) -> hashes.merge(name, hash, Long::sum)));
+        return new ApplicationContent(List.copyOf(roots), scans, listed, hashes, former);
+    }
+
+    /** Returns the content of a state machine's application, with the files that its commands name. */
+    public static ApplicationContent ofMachine(Class<?> machine) {
+        ApplicationContent content = of(List.of(machine));
+        WriteInputs inputs = new WriteInputs(new OwnClasses(content, field -> false), List.of());
+        Stream.of(machine.getMethods())
+                .filter(method -> method.getName().startsWith("apply"))
+                .sorted(Comparator.comparing(Method::toString))
+                .forEach(method -> inputs.add(machine, method));
+        return content.with(inputs.names(), Map.of(), Set.of());
+    }
+
+    /**
+     * Returns this content together with what the writes read.
+     *
+     * @param properties the values of the properties that they can reach
+     * @param local the files and properties to leave out, because they differ between nodes on purpose
+     */
+    public ApplicationContent with(InputNames names, Map<String, String> properties, Set<String> local) {
+        Map<String, Long> all = new HashMap<>(hashes);
+        Set<String> leftOut = scans.stream()
+                .flatMap(scan -> scan.leftOut.stream())
+                .filter(names::mayRead)
+                .collect(Collectors.toSet());
+        Stream.concat(leftOut.stream(), names.files().stream().filter(FILE_NAME.asMatchPredicate()))
+                .distinct()
+                .forEach(name -> addResource(name, leftOut.contains(name), all));
+        properties.forEach((name, value) -> all.put(PROPERTY + name, Hashes.of(value, Hashes.of(name, 0))));
+        for (String name : local) {
+            all.remove(name);
+            all.remove(PROPERTY + name);
+        }
+        return new ApplicationContent(roots, scans, listed, all, former);
+    }
+
+    private void addResource(String name, boolean leftOut, Map<String, Long> all) {
+        for (ClassLoader loader : loaders()) {
+            try {
+                for (URL url : Collections.list(loader.getResources(name))) {
+                    if (leftOut || UnlistedFiles.isUnlisted(url, listed)) {
+                        try (InputStream content = UnlistedFiles.open(url)) {
+                            all.merge(name, Hashes.of(name, Listing.crc(content)), Long::sum);
+                        }
+                    }
+                }
+            } catch (IOException | IllegalArgumentException unreadable) {
+                // A write cannot read it either.
+            }
+        }
+    }
+
+    private static long sum(Map<String, Long> hashes) {
+        return hashes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns the hash of the application's content, with all its bits well mixed. */
     public long hash() {
-        return Hashes.of("", ownClasses + others);
+        // The text separates it from the former hash of a build that has further files.
+        return Hashes.of("content", sum(hashes));
     }
 
-    /** Returns the name of the first root class without a readable class file, or null if there is none. */
+    /** Returns the hash that earlier versions of Muster compute for the same application. */
+    public long formerHash() {
+        return Hashes.of("", former);
+    }
+
+    /**
+     * Returns the hashes of at most 256 files, libraries and properties, to show how two builds differ. In a larger
+     * application, an entry stands for the classes or files of a directory, and the last one for the rest.
+     */
+    public SortedMap<String, Long> files() {
+        Map<String, Long> some =
+                summarize(hashes, name -> name.endsWith(".class") ? directory(name) + "*.class" : name);
+        some = summarize(some, name -> name.endsWith(".jar") ? "*.jar" : name);
+        some = summarize(some, name -> name.replaceFirst("^([^/]+/[^/]+/).*", "$1*"));
+        SortedMap<String, Long> files = new TreeMap<>();
+        // Properties and the files of the root directory come first: they are the likeliest to differ between nodes.
+        some.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey(
+                        Comparator.comparing(ApplicationContent::directory).thenComparing(Comparator.naturalOrder())))
+                .forEach(file -> {
+                    String name =
+                            file.getKey().substring(Math.max(0, file.getKey().length() - NAME_LENGTH_MAX));
+                    files.merge(files.size() < FILES_MAX - 1 ? name : "other files", file.getValue(), Long::sum);
+                });
+        return files;
+    }
+
+    private static String directory(String name) {
+        return name.substring(0, name.lastIndexOf('/') + 1);
+    }
+
+    private static Map<String, Long> summarize(Map<String, Long> files, UnaryOperator<String> group) {
+        return files.size() < FILES_MAX
+                ? files
+                : files.entrySet().stream()
+                        .collect(Collectors.toMap(file -> group.apply(file.getKey()), Map.Entry::getValue, Long::sum));
+    }
+
+    /** Returns the version that the archive of the root classes declares, or null if it has none. */
+    public @Nullable String version() {
+        return scans.stream()
+                .flatMap(scan -> scan.own.stream().limit(1))
+                .flatMap(listing -> listing.version().stream())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the name of the first root class whose class file or whose loader's files cannot be read, or null. */
     public @Nullable String unreadable() {
+        boolean unlistable = scans.stream().anyMatch(scan -> scan.unlistable || scan.own.isEmpty());
         return roots.stream()
-                .filter(root -> ClassFile.find(root).isEmpty())
+                .filter(root -> unlistable || ClassFile.find(root).isEmpty())
                 .map(Class::getName)
                 .findFirst()
                 .orElse(null);
     }
 
-    /** Returns the hash without the classes in the jars or directories that contain the root classes. */
-    long hashWithoutOwnClasses() {
-        return others;
+    List<Class<?>> roots() {
+        return roots;
     }
 
-    /** Lists the jars or directories of the root classes again, and returns their files' names and checksums. */
-    Map<String, Long> ownFiles() throws IOException {
-        Map<String, Long> files = new HashMap<>(unlistedOwnFiles);
-        for (Path location : ownLocations) {
-            if (listed.containsKey(location)) {
-                Listing.of(location).files().forEach((name, crc) -> files.merge(name, crc, Long::sum));
-            }
-        }
-        return files;
+    List<ClassLoader> loaders() {
+        return roots.stream()
+                .map(Class::getClassLoader)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
-    /** Returns whether {@link #ownFiles} has all classes in the root classes' locations, not only reachable ones. */
-    boolean listsOwnClasses() {
-        return unlistedOwnFiles.isEmpty();
+    /** Returns the listing of the outermost archive of a root class, if that is in the file system. */
+    Optional<Listing> archiveOf(Class<?> root) {
+        Path path = ClassPath.path(ClassPath.codeSource(root));
+        return scans.stream()
+                .flatMap(scan -> Stream.ofNullable(scan.listed.get(path)))
+                .flatMap(location -> Stream.ofNullable(location.listing))
+                .findFirst();
     }
 
-    /** Returns whether a class comes from the jar or directory of a root. */
-    boolean isOwn(Class<?> type) {
-        return !Classes.isOfJdk(type) && roots.stream().anyMatch(root -> Classes.sameSource(root, type));
-    }
-
-    /** Returns whether a class belongs to the JDK or to Muster. */
-    boolean isOfPlatform(Class<?> type) {
-        return Classes.isOfJdk(type) || (type.getName().startsWith("io.muster.") && !isOwn(type));
-    }
-
-    /** Returns the hashes of the unlisted resources that a class names in its string constants. */
-    Set<Long> namedResources(Class<?> user, Collection<String> strings) {
-        Set<Long> hashes = new HashSet<>();
-        String directory = user.getPackageName().replace('.', '/') + "/";
-        for (String text : partial ? strings : List.<String>of()) {
-            for (String name : text.startsWith("/") ? List.of(text.substring(1)) : List.of(text, directory + text)) {
-                try {
-                    URL url = ContentRules.counts(name) ? user.getClassLoader().getResource(name) : null;
-                    if (url != null && isUnlistedFile(url)) {
-                        URLConnection connection = url.openConnection();
-                        // A cached connection keeps its jar open, and returns old content after a redeployment.
-                        connection.setUseCaches(false);
-                        try (InputStream content = connection.getInputStream()) {
-                            hashes.add(Hashes.of(name, Listing.crc(content)));
-                        }
-                    }
-                } catch (IOException | IllegalArgumentException notResource) {
-                    // Most strings are not names of resources.
-                }
-            }
-        }
-        return hashes;
-    }
-
-    private boolean isUnlistedFile(URL url) {
-        Path file = ClassPath.path(url.toString());
-        if (file != null && (Files.isDirectory(file) || file.endsWith(Listing.NODE_ID))) {
-            return false;
-        }
-        for (Path path = file; path != null; path = path.getParent()) {
-            Sums sums = listed.get(path);
-            if (sums != null) {
-                return sums.writtenAtRunTime();
-            } else if (Files.exists(path.resolve(Listing.NODE_ID))) {
-                return false;
-            }
-        }
-        return !url.getProtocol().equals("jrt");
-    }
-
-    private void addReachedFiles() {
-        Set<Class<?>> seen = new HashSet<>(roots);
-        Set<Long> resources = new HashSet<>();
-        for (ArrayDeque<Class<?>> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
-            Class<?> type = queue.remove();
-            if (isOfPlatform(type)) {
-                continue;
-            }
-            Sums sums = listed.get(ClassPath.path(ClassPath.codeSource(type)));
-            boolean follow = sums == null || sums.writtenAtRunTime() || isOwn(type);
-            ClassFile file = follow ? ClassFile.find(type).orElse(null) : null;
-            if (file == null) {
-                continue;
-            }
-            String name = type.getName().replace('.', '/') + ".class";
-            if (sums == null && isOwn(type)) {
-                unlistedOwnFiles.put(name, file.checksum());
-                ownClasses += Hashes.of(name, file.checksum());
-            } else if (sums == null) {
-                others += Hashes.of(name, file.checksum());
-            }
-            resources.addAll(namedResources(type, file.strings()));
-            for (String reference : file.references()) {
-                Classes.load(reference, type).filter(seen::add).ifPresent(queue::add);
-            }
-        }
-        others += resources.stream().mapToLong(Long::longValue).sum();
-    }
-
-    private Scan scanOf(ClassLoader loader) {
-        Set<String> codeSources = roots.stream()
-                .filter(root -> loader.equals(root.getClassLoader()))
-                .map(ClassPath::codeSource)
-                .collect(Collectors.toCollection(TreeSet::new));
-        synchronized (SCANS) {
-            return SCANS.computeIfAbsent(loader, any -> new HashMap<>())
-                    .computeIfAbsent(codeSources, any -> scan(new ClassPath(loader, codeSources)));
-        }
-    }
-
-    private static Scan scan(ClassPath classPath) {
-        Map<Path, Sums> listed = new HashMap<>();
-        Map<String, Long> first = new HashMap<>();
-        boolean partial = !classPath.isComplete();
-        for (Path location : classPath.locations()) {
-            try {
-                Listing listing = Listing.of(location);
-                listed.put(location, sum(listing, first));
-                partial |= listing.isWrittenAtRunTime();
-            } catch (IOException | IllegalArgumentException unlistable) {
-                partial = true;
-            }
-        }
-        return new Scan(listed, partial);
-    }
-
-    /** Hashes a listing. {@code first} maps each file name seen so far to the checksum of its first occurrence. */
-    private static Sums sum(Listing listing, Map<String, Long> first) {
-        long classes = 0;
-        long others = 0;
-        for (Map.Entry<String, Long> file : listing.files().entrySet()) {
-            String name = file.getKey();
-            long hash = Hashes.of(name, file.getValue());
-            Long winner = first.putIfAbsent(name, file.getValue());
-            if (winner != null && !winner.equals(file.getValue()) && ContentRules.firstWins(name)) {
-                hash = Hashes.of(name, hash + winner);
-            }
-            classes += ContentRules.isClass(name) ? hash : 0;
-            others += ContentRules.isClass(name) ? 0 : hash;
-        }
-        for (Listing jar : listing.nested()) {
-            Sums sums = sum(jar, first);
-            others += sums.classes() + sums.others();
-        }
-        return new Sums(classes, others, listing.isWrittenAtRunTime());
+    /** Returns the listing of the jar or directory of a root class. */
+    Optional<Listing> listingOf(Class<?> root) {
+        return scans.stream()
+                .flatMap(scan -> scan.own.stream())
+                .filter(listing -> listing.files().containsKey(ClassPath.fileName(root)))
+                .findFirst();
     }
 }

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClassFile {
     public static final int GETSTATIC = 178;
+    public static final int PUTSTATIC = 179;
     public static final int GETFIELD = 180;
     public static final int PUTFIELD = 181;
     public static final int INVOKESTATIC = 184;

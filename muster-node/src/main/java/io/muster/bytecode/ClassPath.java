@@ -31,6 +31,7 @@ final class ClassPath {
             "(?:jar:|wsjar:|war:)*(?:file|vfs|nested):(?://(?:localhost)?(?=/))?(.*?)(?:(?:[!*]/|/!).*)?");
 
     private final Set<Path> locations = new LinkedHashSet<>();
+    private final Set<String> virtual = new LinkedHashSet<>();
     private boolean complete = true;
 
     /** Finds the locations of a loader. The known {@code codeSources} URLs help if it does not expose its path. */
@@ -42,6 +43,24 @@ final class ClassPath {
     /** Returns the real paths, those of parents first. */
     Set<Path> locations() {
         return locations;
+    }
+
+    /** Returns the URLs of the locations that are not in the file system. */
+    Set<String> virtual() {
+        return virtual;
+    }
+
+    /** Returns the URL of the location from which a class's loader serves its class file, or an empty string. */
+    static String servedFrom(Class<?> type) {
+        String url = String.valueOf(type.getResource("/" + fileName(type)));
+        return url.endsWith(fileName(type))
+                ? url.substring(0, url.length() - fileName(type).length())
+                : "";
+    }
+
+    /** Returns the name of a class's file, relative to its jar or directory. */
+    static String fileName(Class<?> type) {
+        return type.getName().replace('.', '/') + ".class";
     }
 
     /** Returns whether every location that was found has a path. */
@@ -130,7 +149,10 @@ final class ClassPath {
         Path path = path(url);
         if (path == null) {
             // A missing file leaves the class path complete, because the JVM ignores it too.
-            complete &= url.startsWith("file:");
+            if (!url.startsWith("file:")) {
+                complete = false;
+                virtual.add(url);
+            }
         } else if (locations.add(path)) {
             try {
                 if (Files.isRegularFile(path)) {

@@ -41,15 +41,6 @@ public final class CodeFingerprint {
     private final Set<String> seen = new HashSet<>();
     private long hash = 1;
 
-    private final Set<String> namedByLibraries = new HashSet<>();
-
-    /**
-     * The outcome of a walk from replicated beans.
-     *
-     * @param namedByLibraries the classes that the reached classes of other jars refer to
-     */
-    public record Reached(long fingerprint, Set<String> namedByLibraries) {}
-
     /** The checksum of a class file, and the names of the classes that it refers to. */
     private record Summary(long checksum, List<String> references) {}
 
@@ -76,12 +67,10 @@ public final class CodeFingerprint {
      *
      * @param implementations classes that the code reaches if it reaches one of their supertypes
      * @param producers further classes that the code reaches if it reaches a type
-     *
      */
-    public static Reached of(
+    public static long of(
             List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
-        CodeFingerprint walk = new CodeFingerprint(beans, implementations, producers);
-        return new Reached(walk.run(LIBRARIES_OF_BEANS_MAX), walk.namedByLibraries);
+        return new CodeFingerprint(beans, implementations, producers).run(LIBRARIES_OF_BEANS_MAX);
     }
 
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
@@ -130,9 +119,6 @@ public final class CodeFingerprint {
         hash = hash * 1_000_003 + type.getName().hashCode();
         summaryOf(type).ifPresent(file -> {
             hash = hash * 1_000_003 + file.checksum();
-            if (!isOwn(type)) {
-                namedByLibraries.addAll(file.references());
-            }
             file.references().stream().filter(name -> !seen.contains(name)).forEach(name -> Classes.load(name, type)
                     .ifPresent(this::add));
         });

@@ -5,16 +5,16 @@ import java.util.regex.Pattern;
 
 /** Decides which files belong to a release. A name is relative to its jar or directory. */
 final class ContentRules {
-    private static final String BUILD_METADATA = "MANIFEST\\.MF|INDEX\\.LIST|(jandex|classpath|layers)\\.idx"
-            + "|(git|build-info)\\.properties|generated-bytecode\\.jar|quarkus-application\\.dat";
-    private static final String CONFIGURATION = "(microprofile-config|muster).*\\.properties|logging\\.properties"
-            + "|(application|meta-config|mp-meta-config).*\\.(properties|ya?ml|json|conf)"
-            + "|(log4j|logback).*\\.(properties|ya?ml|jso?n|xml|groovy)"
-            + "|.*\\.(p12|pfx|jks|jceks|keystore|truststore|pem|crt|cer|der|key)";
-    private static final String LOGS = ".*\\.log(\\.[\\d.-]+)?(\\.gz|\\.lck)?";
-    private static final Pattern IGNORED_FILE = Pattern.compile(BUILD_METADATA + "|" + CONFIGURATION + "|" + LOGS);
-    private static final Pattern IGNORED_PATH =
-            Pattern.compile("META-INF/(maven/.*|SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))");
+    private static final Pattern BUILD_METADATA = Pattern.compile("(META-INF/)?(git|build-info)\\.properties"
+            + "|META-INF/(MANIFEST\\.MF|INDEX\\.LIST|jandex\\.idx|maven/.*/pom\\.(xml|properties))"
+            + "|META-INF/(SIG-[^/]*|[^/]*\\.(SF|RSA|DSA|EC))|(BOOT|WEB)-INF/(classpath|layers)\\.idx");
+
+    /** Matches the paths from which runtimes read properties. */
+    private static final Pattern PROPERTIES = Pattern.compile("META-INF/microprofile-config(-[\\w-]+)?\\.properties"
+            + "|(application(-(dev|test|prod))?|(mp-)?meta-config)\\.(properties|ya?ml|json|conf)|\\.env");
+
+    private static final Pattern OTHER_CONFIGURATION = Pattern.compile("(muster|logging)\\.properties"
+            + "|(log4j2?|logback)(-test)?\\.(properties|ya?ml|jso?n|xml|groovy)|(key|trust)store\\.(p12|jks)");
 
     /** Matches the files that many jars have. No code reads only the first, so their order does not matter. */
     private static final Pattern IN_MANY_JARS =
@@ -33,16 +33,22 @@ final class ContentRules {
 
     private ContentRules() {}
 
-    /** Returns whether a file counts. Build metadata, configuration, logs and hidden files do not. */
+    /** Returns whether a file counts even if no write names it. */
     static boolean counts(String name) {
-        if (name.startsWith(".") || name.contains("/.") || name.endsWith("/")) {
-            return false;
-        }
         return name.endsWith(".class")
-                || !(IGNORED_PATH.matcher(name).matches()
-                        || IGNORED_FILE
-                                .matcher(name.substring(name.lastIndexOf('/') + 1))
-                                .matches());
+                || !(BUILD_METADATA.matcher(name).matches()
+                        || holdsProperties(name)
+                        || OTHER_CONFIGURATION.matcher(name).matches());
+    }
+
+    /** Returns whether a runtime reads the application's properties from a file. */
+    static boolean holdsProperties(String name) {
+        return PROPERTIES.matcher(name).matches();
+    }
+
+    /** Returns whether Quarkus generates a class path entry, which then differs between builds of one source. */
+    static boolean isGenerated(String fileName) {
+        return fileName.equals("generated-bytecode.jar") || fileName.equals("quarkus-application.dat");
     }
 
     /** Returns whether a file is a class. Descriptors of modules and packages, and versioned classes, are not. */

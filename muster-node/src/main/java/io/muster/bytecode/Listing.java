@@ -3,6 +3,7 @@ package io.muster.bytecode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -13,9 +14,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
@@ -27,23 +36,31 @@ import java.util.zip.ZipInputStream;
  * Muster library is empty.
  */
 final class Listing {
-    static final String SERVICES = "META-INF/services/";
+    private static final String SERVICES = "META-INF/services/";
+
+    private static final Pattern VERSION = Pattern.compile("(?m)^(?:Implementation-Version: |version=)(\\S.{0,63})");
+    private static final int METADATA_BYTES_MAX = 1 << 16;
 
     /** The file that marks a data directory. */
     static final String NODE_ID = "node.id";
 
     private final Map<String, Long> files = new HashMap<>();
     private final Map<String, Listing> nested = new TreeMap<>();
+    private final Set<String> leftOut = new HashSet<>();
+    private final SortedMap<String, String> versions = new TreeMap<>();
     private boolean writtenAtRunTime;
 
-    private Listing() {}
+    /** Opens the content of a file. */
+    interface Content {
+        InputStream open() throws IOException;
+    }
 
     /** Lists a jar or a directory. */
     static Listing of(Path location) throws IOException {
         Listing listing = new Listing();
         if (Files.isDirectory(location)) {
             listing.readDirectory(location);
-        } else if (ContentRules.counts(String.valueOf(location.getFileName()))) {
+        } else if (!ContentRules.isGenerated(String.valueOf(location.getFileName()))) {
             listing.readJar(location);
         }
         return listing.withoutMuster();
@@ -61,9 +78,60 @@ final class Listing {
         return files;
     }
 
+    /** Returns the binary names of the classes, without those in nested jars. */
+    Stream<String> classNames() {
+        return files.keySet().stream()
+                .filter(ContentRules::isClass)
+                .map(file -> file.substring(0, file.lastIndexOf('.')).replace('/', '.'));
+    }
+
     /** Returns the listings of the nested jars, in the order of their names. */
-    List<Listing> nested() {
-        return List.copyOf(nested.values());
+    Map<String, Listing> nested() {
+        return nested;
+    }
+
+    /** Returns the names of the files that count only if a write names them. */
+    Set<String> leftOut() {
+        return leftOut;
+    }
+
+    /** Returns the version in the manifest, or else that of the only Maven project in the archive. */
+    Optional<String> version() {
+        return Optional.ofNullable(
+                versions.size() == 1 ? versions.firstEntry().getValue() : versions.get(JarFile.MANIFEST_NAME));
+    }
+
+    /** Adds a file. Its content is read only if necessary; {@code crc} is -1 if it is unknown. */
+    void add(String path, long crc, Content content) throws IOException {
+        String name = ContentRules.withoutClassesPrefix(path);
+        if (!ContentRules.counts(name)
+                || (writtenAtRunTime && !name.endsWith(".class") && !name.startsWith(SERVICES))) {
+            leftOut.add(name);
+            readVersion(name, content);
+        } else if (name.endsWith(".jar")) {
+            readNestedJar(name, content.open());
+        } else if (crc >= 0) {
+            files.put(name, crc);
+        } else {
+            try (InputStream in = content.open()) {
+                files.put(name, crc(in));
+            }
+        }
+    }
+
+    void addNested(String name, Listing jar) {
+        nested.put(name, jar.withoutMuster());
+    }
+
+    private void readVersion(String name, Content content) throws IOException {
+        if (name.equals(JarFile.MANIFEST_NAME) || name.endsWith("/pom.properties")) {
+            try (InputStream in = content.open()) {
+                Matcher line = VERSION.matcher(new String(in.readNBytes(METADATA_BYTES_MAX), StandardCharsets.UTF_8));
+                if (line.find()) {
+                    versions.put(name, line.group(1).strip());
+                }
+            }
+        }
     }
 
     /** Returns whether the directory receives files at run time. Only its classes and services are listed then. */
@@ -71,21 +139,15 @@ final class Listing {
         return writtenAtRunTime;
     }
 
-    private Listing withoutMuster() {
+    Listing withoutMuster() {
         return ContentRules.isMuster(files.keySet()) ? new Listing() : this;
     }
 
     private void readJar(Path location) throws IOException {
         try (ZipFile jar = new ZipFile(location.toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
-                String name = ContentRules.withoutClassesPrefix(entry.getName());
-                if (!ContentRules.counts(name)) {
-                    continue;
-                }
-                if (name.endsWith(".jar")) {
-                    readNestedJar(name, jar.getInputStream(entry));
-                } else {
-                    files.put(name, entry.getCrc());
+                if (!entry.isDirectory()) {
+                    add(entry.getName(), entry.getCrc(), () -> jar.getInputStream(entry));
                 }
             }
         }
@@ -97,12 +159,14 @@ final class Listing {
         try (ZipInputStream jar = new ZipInputStream(content)) {
             for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
                 jar.closeEntry();
-                if (ContentRules.counts(entry.getName())) {
+                if (!ContentRules.counts(entry.getName())) {
+                    listing.leftOut.add(entry.getName());
+                } else if (!entry.isDirectory()) {
                     listing.files.put(entry.getName(), entry.getCrc());
                 }
             }
         }
-        nested.put(name, listing.withoutMuster());
+        addNested(name, listing);
     }
 
     private void readDirectory(Path root) throws IOException {
@@ -110,25 +174,19 @@ final class Listing {
         // Do not walk the file system's root. An empty class path entry means the working directory, which in a
         // container is often the root.
         for (Path file : root.getParent() == null ? List.<Path>of() : walk(root)) {
-            String name = ContentRules.withoutClassesPrefix(root.relativize(file)
+            String name = root.relativize(file)
                     .toString()
-                    .replace(root.getFileSystem().getSeparator(), "/"));
-            if (!ContentRules.counts(name)
-                    || (writtenAtRunTime && !name.endsWith(".class") && !name.startsWith(SERVICES))) {
-                continue;
-            }
-            try (InputStream content = Files.newInputStream(file)) {
-                if (name.endsWith(".jar")) {
-                    readNestedJar(name, content);
-                } else {
-                    files.put(name, crc(content));
-                }
+                    .replace(root.getFileSystem().getSeparator(), "/");
+            // A file that this process may not read cannot affect a write.
+            if (Files.isReadable(file)) {
+                add(name, -1, () -> Files.newInputStream(file));
             }
         }
     }
 
-    /** Returns the regular files outside hidden directories and data directories. */
+    /** Returns the regular files outside data directories and the directories of other programs. */
     private List<Path> walk(Path root) throws IOException {
+        boolean working = writtenAtRunTime;
         List<Path> found = new ArrayList<>();
         Files.walkFileTree(
                 root, EnumSet.of(FileVisitOption.FOLLOW_LINKS), Integer.MAX_VALUE, new SimpleFileVisitor<>() {
@@ -136,8 +194,9 @@ final class Listing {
                     public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
                         boolean data = Files.exists(directory.resolve(NODE_ID));
                         writtenAtRunTime |= data;
+                        // Kubernetes keeps the versions of a mounted volume in directories that start with two dots.
                         boolean skip =
-                                data || String.valueOf(directory.getFileName()).startsWith(".");
+                                data || String.valueOf(directory.getFileName()).startsWith(working ? "." : "..");
                         return skip && !directory.equals(root)
                                 ? FileVisitResult.SKIP_SUBTREE
                                 : FileVisitResult.CONTINUE;

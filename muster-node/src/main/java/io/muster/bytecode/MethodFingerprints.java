@@ -4,95 +4,75 @@ import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.NormalizedClass.Part;
 import java.io.IOException;
 import java.lang.annotation.AnnotationFormatError;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes everything that can change what one method of a replicated bean does. This class is thread-safe.
+ * Hashes the code of a write whose reach is closed. This class is not thread-safe.
  *
- * <p>A class is an <em>own</em> class if it is in the jar or directory of a bean. An own class is hashed, without its
- * debug information, only if the method reaches it. Everything else in the {@link ApplicationContent} is always hashed.
- * A method of a bean is hashed only if reached code names it, if it overrides a method, or if the runtime calls it. If
- * the reached code looks up classes or methods by name, all own classes are hashed.
+ * <p>The <em>reach</em> of a write comprises the methods of replicated beans that it calls, the code that creates and
+ * restores those beans, and every other own class that these or the state fields name, with its subclasses. It is
+ * <em>closed</em> if it reads only state fields and constants, and uses only what {@code ClosedCode} allows. Such a
+ * write depends on that code alone. Any other write depends on the whole release, so the walk ends at once.
  */
 public final class MethodFingerprints {
+    /** The number of methods above which a reach counts as open. */
+    private static final int PARTS_MAX = 20_000;
 
-    private static final Pattern LOOKUP_TYPE = Pattern.compile("java/lang/reflect/.*|java/util/ServiceLoader"
-            + "|java/lang/invoke/MethodHandles.*|java/io/ObjectInputStream"
-            + "|jakarta/enterprise/inject/(Instance|spi/(BeanManager|BeanContainer|CDI))");
-    private static final Set<String> LOOKUP_METHODS = Set.of("forName", "loadClass", "newInstance");
+    private static final String STATIC_INITIALIZER = "<clinit>()V";
 
-    /** A method with one of these annotations runs for its own log entries or callers, never as a callback. */
-    private static final Pattern ENTRY_POINT = Pattern.compile("io/muster/cdi/(Write|Read|Migrate|Replicated)");
+    private final OwnClasses classes;
+    private final Collection<Class<?>> reachedByWrites;
+    private final Map<Object, Step> steps = new HashMap<>();
 
-    private static final Pattern CALLBACK =
-            Pattern.compile("(<init>|<clinit>|(read|write)Object|readObjectNoData|readResolve|writeReplace)\\(.*");
+    /** A method or the declaration of a class. */
+    private record Code(Class<?> type, Part part) {}
 
-    private final List<Class<?>> beans;
-    private final List<Class<?>> implementations;
-    private final Map<Class<?>, List<Class<?>>> producers;
-    private final Map<Class<?>, List<Class<?>>> injected = new HashMap<>();
-    private final Set<String> namedByLibraries;
-    private final Map<List<Object>, Long> fingerprints = new HashMap<>();
-    private @Nullable ApplicationContent content;
-    private @Nullable OwnClasses own;
-
-    private MethodFingerprints(
-            List<Class<?>> beans,
-            Collection<Class<?>> implementations,
-            Map<Class<?>, List<Class<?>>> producers,
-            Set<String> namedByLibraries) {
-        this.namedByLibraries = namedByLibraries;
-        this.beans = List.copyOf(beans);
-        this.implementations = List.copyOf(implementations);
-        this.producers = Map.copyOf(producers);
+    /** What a class or a {@link Code} adds to a reach. Steps are cached, because most writes share them. */
+    private static final class Step {
+        final Set<Object> next = new HashSet<>();
+        long hash;
+        boolean opens;
     }
 
-    /**
-     * Returns the fingerprints of the replicated beans of a group. Class files are read when they are first needed.
-     *
-     * @param implementations classes that the code reaches if it reaches one of their supertypes
-     * @param producers further classes that the code reaches if it reaches a type
-     */
-    public static MethodFingerprints of(
-            List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
-        return of(beans, implementations, producers, CodeFingerprint.of(beans, implementations, producers));
+    /** Creates the fingerprints of a group. {@code inputs} has followed all of its writes. */
+    public MethodFingerprints(OwnClasses classes, WriteInputs inputs) {
+        this.classes = classes;
+        this.reachedByWrites = inputs.types();
     }
 
-    /** Returns the fingerprints, reusing the result of a {@code CodeFingerprint} walk over the same classes. */
-    public static MethodFingerprints of(
-            List<Class<?>> beans,
-            Collection<Class<?>> implementations,
-            Map<Class<?>, List<Class<?>>> producers,
-            CodeFingerprint.Reached reached) {
-        return new MethodFingerprints(beans, implementations, producers, reached.namedByLibraries());
-    }
-
-    /** Returns the hash of everything that can change what a method does, or 0 if a class file cannot be read. */
-    public synchronized long reach(Class<?> bean, Method method) {
-        return fingerprints.computeIfAbsent(List.of(bean, method), any -> {
-            try {
-                if (content == null || own == null) {
-                    content = ApplicationContent.of(beans);
-                    own = OwnClasses.of(content, beans);
+    /** Returns the hash of a write's reach, without debug information, or empty if the reach is open. */
+    public OptionalLong reach(Class<?> bean, Method write) {
+        try {
+            Step start = new Step();
+            start.next.add(bean);
+            addMethod(bean, Classes.signature(write), start);
+            Set<Object> seen = new HashSet<>(start.next);
+            long sum = 0;
+            for (ArrayDeque<Object> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
+                Step step = step(queue.remove());
+                if (step.opens || seen.size() > PARTS_MAX) {
+                    return OptionalLong.empty();
                 }
-                return new Walk(content, own).run(bean, method);
-            } catch (IOException | LinkageError | AnnotationFormatError unreadable) {
-                return 0L;
+                sum += step.hash;
+                step.next.stream().filter(seen::add).forEach(queue::add);
             }
-        });
+            return OptionalLong.of(Hashes.of(bean.getName() + "." + Classes.signature(write), sum));
+        } catch (IOException | LinkageError | AnnotationFormatError | TypeNotPresentException unreadable) {
+            return OptionalLong.empty();
+        }
     }
 
     /**
@@ -100,11 +80,11 @@ public final class MethodFingerprints {
      * ratio {@code bitCount(a & b) / bitCount(a | b)} estimates how similar two methods are. Renaming a method does not
      * change its set. The result is 0 if the method uses nothing or its class file cannot be read.
      */
-    public static long uses(Method method) {
+    public long uses(Method method) {
         String owner = method.getDeclaringClass().getName().replace('.', '/');
         String signature = Classes.signature(method);
         try {
-            Part part = NormalizedClass.of(method.getDeclaringClass()).methods().get(signature);
+            Part part = classes.normalized(method.getDeclaringClass()).methods().get(signature);
             long bits = 0;
             for (Use member : part == null ? Set.<Use>of() : part.members) {
                 if (!(member.owner().equals(owner) && member.method().equals(signature))) {
@@ -117,166 +97,118 @@ public final class MethodFingerprints {
         }
     }
 
-    /** Returns the classes that the container can inject for a type. */
-    private List<Class<?>> injectedFor(Class<?> type) {
-        if (type == Object.class || (Classes.isOfJdk(type) && type.getMethods().length == 0)) {
-            return List.of();
+    private Step step(Object reached) throws IOException {
+        Step step = steps.get(reached);
+        if (step == null) {
+            step = new Step();
+            if (reached instanceof Code code) {
+                visit(code.type, code.part, step);
+            } else {
+                visit((Class<?>) reached, step);
+            }
+            steps.put(reached, step);
         }
-        List<Class<?>> found = new ArrayList<>(producers.getOrDefault(type, List.of()));
-        implementations.stream().filter(type::isAssignableFrom).forEach(found::add);
-        return found;
+        return step;
     }
 
-    private Optional<Class<?>> load(String name) {
-        return beans.stream().flatMap(bean -> Classes.load(name, bean).stream()).findFirst();
+    private void visit(Class<?> type, Step step) throws IOException {
+        if (type.isArray() || !classes.contains(type)) {
+            step.opens = !type.isArray() && !ClosedCode.mayName(type);
+            return;
+        }
+        NormalizedClass file = classes.normalized(type);
+        step.opens = Stream.of(type.getDeclaredMethods()).anyMatch(method -> Modifier.isNative(method.getModifiers()));
+        if (classes.isReplicated(type)) {
+            step.hash = file.declaration().hash;
+            addBean(type, step);
+            return;
+        }
+        step.next.add(new Code(type, file.declaration()));
+        file.methods().values().forEach(method -> step.next.add(new Code(type, method)));
+        if (!type.isAnnotation()) {
+            // The state can hold an instance of a subclass that another write has created.
+            step.next.addAll(classes.substitutes(type));
+            reachedByWrites.stream().filter(type::isAssignableFrom).forEach(step.next::add);
+        }
     }
 
-    /** Returns whether a library that the beans reach can get an instance of a class from the container. */
-    private boolean isInjectedIntoLibrary(Class<?> type) {
-        return OwnClasses.supertypes(type).stream()
-                .anyMatch(supertype -> namedByLibraries.contains(supertype.getName())
-                        && !injectedFor(supertype).isEmpty());
+    private void addBean(Class<?> type, Step step) throws IOException {
+        step.opens |= classes.content().roots().contains(type)
+                && classes.content().listingOf(type).isEmpty();
+        step.next.addAll(classes.providers("io.muster.spi.ValueCodec"));
+        step.next.addAll(Declarations.hierarchy(type));
+        Declarations.classes(type.getGenericSuperclass()).forEach(step.next::add);
+        for (Field field : type.getDeclaredFields()) {
+            if (classes.isState(field)) {
+                Declarations.classes(field.getGenericType()).forEach(step.next::add);
+            }
+        }
+        for (String name : classes.normalized(type).declaration().types) {
+            Classes.load(name, type).filter(Class::isAnnotation).ifPresent(step.next::add);
+        }
+        addMethod(type, STATIC_INITIALIZER, step);
+        for (String signature : Declarations.calledByJdk(type)) {
+            addMethod(type, signature, step);
+        }
+        for (Executable code : Declarations.code(type)) {
+            boolean injected = code instanceof Constructor || Declarations.has(code, "Inject");
+            // An injected argument can end up in the state, for example in the comparator of a map.
+            step.opens |= injected && code.getParameterCount() > 0;
+            if (injected || Declarations.has(code, "PostConstruct", "Restore", "ApplyBatch")) {
+                addMethod(type, Classes.signature(code), step);
+            }
+        }
     }
 
-    /** Returns the names and descriptors of the methods that a class can override. */
-    private static Set<String> inherited(Class<?> type) {
-        Set<String> signatures = new HashSet<>();
-        OwnClasses.supertypes(type).stream()
-                .flatMap(supertype -> Stream.of(supertype.getDeclaredMethods()))
-                .filter(method -> (method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC)) == 0)
-                .forEach(method -> signatures.add(Classes.signature(method)));
-        return signatures;
-    }
-
-    /**
-     * Returns whether the runtime may call a method. Any unknown annotation may mark a callback.
-     */
-    private static boolean isCallback(String signature, Part method) {
-        return CALLBACK.matcher(signature).matches()
-                || (!method.annotations.isEmpty()
-                        && method.annotations.stream().noneMatch(ENTRY_POINT.asMatchPredicate()));
-    }
-
-    /** Finds what one method reaches. The hash is a sum, so the order of the walk does not matter. */
-    private final class Walk {
-        private final ApplicationContent application;
-        private final OwnClasses classes;
-        private final Set<Class<?>> seen = new HashSet<>();
-        private final ArrayDeque<Class<?>> types = new ArrayDeque<>();
-        private final Set<Part> reached = new HashSet<>();
-        private final ArrayDeque<Map.Entry<Class<?>, Part>> parts = new ArrayDeque<>();
-        private final Set<Long> resources = new HashSet<>();
-        private boolean reachesLibrary;
-        private boolean reachesAll;
-
-        Walk(ApplicationContent application, OwnClasses classes) {
-            this.application = application;
-            this.classes = classes;
-            reachesAll = classes.tooMany();
-        }
-
-        long run(Class<?> bean, Method method) throws IOException {
-            addType(bean);
-            addMethod(bean, Classes.signature(method));
-            classes.services().forEach(this::addName);
-            while (!classes.tooMany() && !(parts.isEmpty() && types.isEmpty())) {
-                if (parts.isEmpty()) {
-                    visitType(types.remove());
-                } else {
-                    Map.Entry<Class<?>, Part> part = parts.remove();
-                    visitPart(part.getKey(), part.getValue());
-                }
-            }
-            long sum = application.hashWithoutOwnClasses()
-                    + (reachesAll ? classes.hashOfAll(MethodFingerprints.this::load) : 0);
-            sum += reached.stream().mapToLong(part -> part.hash).sum();
-            sum += resources.stream().mapToLong(Long::longValue).sum();
-            long hash = Hashes.of(bean.getName() + "." + Classes.signature(method), sum);
-            return hash == 0 ? 1 : hash;
-        }
-
-        private void addType(Class<?> type) {
-            if (seen.add(type)) {
-                types.add(type);
-            }
-        }
-
-        private void addName(String name) {
-            load(name).ifPresent(this::addType);
-        }
-
-        /**
-         * Adds the own classes that libraries refer to. Libraries are hashed whole, so these classes count for every
-         * method that reaches any library.
-         */
-        private void addCalledByLibraries() {
-            namedByLibraries.stream().filter(classes::has).forEach(this::addName);
-            // The calls of a library are not decoded, so it may call any method of a bean.
-            reachesAll |= beans.stream().anyMatch(bean -> namedByLibraries.contains(bean.getName()));
-            implementations.stream()
-                    .filter(type -> application.isOwn(type) && isInjectedIntoLibrary(type))
-                    .forEach(this::addType);
-            producers.forEach((type, owners) -> owners.stream()
-                    .filter(owner -> namedByLibraries.contains(type.getName()))
-                    .forEach(this::addType));
-        }
-
-        private void addPart(Class<?> type, @Nullable Part part) {
-            if (part != null && reached.add(part)) {
-                parts.add(Map.entry(type, part));
-            }
-        }
-
-        /** Adds the bean method with a signature that the class {@code owner} declares or inherits. */
-        private void addMethod(Class<?> owner, String signature) throws IOException {
-            for (Class<?> bean : beans) {
-                if (bean.isAssignableFrom(owner)) {
-                    addPart(bean, classes.normalized(bean).methods().get(signature));
-                }
-            }
-        }
-
-        private void visitType(Class<?> type) throws IOException {
-            injected.computeIfAbsent(type, MethodFingerprints.this::injectedFor).forEach(this::addType);
-            if (!Classes.isOfJdk(type)) {
-                classes.substitutes(type).forEach(this::addName);
-            }
-            if (application.isOwn(type) || classes.has(type.getName())) {
-                NormalizedClass file = classes.normalized(type);
-                addPart(type, file.declaration());
-                Set<String> inherited = beans.contains(type) ? inherited(type) : null;
-                file.methods().forEach((signature, method) -> {
-                    if (inherited == null || inherited.contains(signature) || isCallback(signature, method)) {
-                        addPart(type, method);
+    /** Adds the methods of replicated beans that a call on the type {@code owner} can run. */
+    private void addMethod(Class<?> owner, String signature, Step step) throws IOException {
+        for (Class<?> bean : classes.content().roots()) {
+            if (owner.isAssignableFrom(bean) || bean.isAssignableFrom(owner)) {
+                for (Class<?> type : signature.startsWith("<") ? List.of(owner) : Declarations.hierarchy(bean)) {
+                    Part part = classes.contains(type)
+                            ? classes.normalized(type).methods().get(signature)
+                            : null;
+                    if (part != null) {
+                        step.next.add(new Code(type, part));
                     }
-                });
-            } else if (!application.isOfPlatform(type) && !reachesLibrary) {
-                reachesLibrary = true;
-                addCalledByLibraries();
+                }
             }
         }
+    }
 
-        private void visitPart(Class<?> type, Part part) throws IOException {
-            for (String name : part.types) {
-                reachesAll |= LOOKUP_TYPE.matcher(name).matches();
-                Classes.load(name, type).ifPresent(named -> {
-                    addType(named);
-                    // Add the subtypes too: an argument or the state can hold an object that unreached code created.
-                    classes.substitutes(named).forEach(this::addName);
-                });
-            }
-            for (Use member : part.members) {
-                reachesAll |= LOOKUP_METHODS.contains(member.name()) && isLookup(member);
-                Class<?> owner = Classes.load(member.owner(), type).orElse(Object.class);
-                addMethod(owner, member.method());
-            }
-            part.strings.stream().filter(classes::has).forEach(this::addName);
-            resources.addAll(application.namedResources(type, part.strings));
+    private void visit(Class<?> type, Part part, Step step) throws IOException {
+        step.hash = part.hash;
+        step.next.add(type);
+        for (String name : part.types) {
+            // A name that is no class comes from a type variable or a finally block.
+            Classes.load(name, type).ifPresent(step.next::add);
         }
+        for (Use member : part.members) {
+            Class<?> owner = Classes.load(member.owner(), type).orElse(Object.class);
+            if (Classes.isOfJdk(owner)) {
+                step.opens |= !ClosedCode.mayUse(member);
+            } else {
+                addMethod(owner, member.method(), step);
+            }
+        }
+        for (Use read : part.uses(ClassFile.GETFIELD, ClassFile.GETSTATIC)) {
+            Field field = Declarations.field(read, type).orElse(null);
+            step.opens |= field == null || !mayRead(field);
+        }
+    }
 
-        private static boolean isLookup(Use method) {
-            return method.owner().equals("java/lang/Class")
-                    || method.descriptor().endsWith(")Ljava/lang/Class;");
+    private boolean mayRead(Field field) throws IOException {
+        Class<?> owner = field.getDeclaringClass();
+        if (!classes.contains(owner)) {
+            // The rules for its class decide.
+            return true;
         }
+        if (Modifier.isStatic(field.getModifiers())) {
+            return ClosedCode.isConstant(
+                    field, classes.normalized(owner).methods().get(STATIC_INITIALIZER));
+        }
+        return !classes.isReplicated(owner)
+                || classes.isState(field)
+                || field.getType().getName().equals("io.muster.ApplyContext");
     }
 }

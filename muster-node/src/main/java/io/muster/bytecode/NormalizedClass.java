@@ -4,11 +4,15 @@ import io.muster.bytecode.ClassFile.Use;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -25,16 +29,31 @@ final class NormalizedClass {
     /** The offset of each lambda by name and descriptor. A lambda is absent while it is being read. */
     private final Map<String, Integer> lambdas = new HashMap<>();
 
-    private final Map<String, Part> methods = new HashMap<>();
+    private final Map<String, Part> methods = new TreeMap<>();
     private final Part declaration = new Part();
 
     /** The hash of a part, and what the part names. Classes have their internal names. */
     static final class Part {
-        final Set<String> types = new HashSet<>();
-        final Set<String> annotations = new HashSet<>();
+        final Set<String> types = new LinkedHashSet<>();
         final Set<String> strings = new HashSet<>();
-        final Set<Use> members = new HashSet<>();
+        final Set<Use> members = new LinkedHashSet<>();
+
+        /** The code of the method and of its lambdas. */
+        final List<MethodBody> bodies = new ArrayList<>();
+
         long hash;
+
+        /** Returns the fields or methods that the instructions with some opcodes name. */
+        List<Use> uses(Integer... opcodes) {
+            List<Integer> wanted = List.of(opcodes);
+            return bodies.stream()
+                    .flatMap(body -> body.instructions().stream())
+                    .filter(instruction -> wanted.contains(instruction.opcode()))
+                    .map(MethodBody.Instruction::use)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .toList();
+        }
 
         private void add(long number) {
             hash = Hashes.of("", hash + number);
@@ -127,6 +146,7 @@ final class NormalizedClass {
     /** Hashes positions as instruction numbers, because the size of {@code ldc} depends on the constant pool. */
     private void code(String method, ByteBuffer in, Part part) throws IOException {
         MethodBody body = file.body(method);
+        part.bodies.add(body);
         List<Integer> offsets = file.offsets(method);
         for (int i = 0; i < offsets.size() - 1; i++) {
             int at = offsets.get(i);
@@ -271,9 +291,6 @@ final class NormalizedClass {
         for (int left = count(in, part); left > 0; left--) {
             if (onTypes) {
                 typeAnnotationTarget(in, part);
-            } else {
-                String descriptor = file.utf8(in.getChar(in.position()));
-                part.annotations.add(descriptor.substring(1, descriptor.length() - 1));
             }
             annotation(in, part);
         }

@@ -6,7 +6,10 @@ public final class Opcodes {
     public static final int ICONST_0 = 3;
     public static final int LCONST_0 = 9;
     public static final int POP = 87;
+    public static final int ILOAD = 21;
     public static final int ALOAD = 25;
+    public static final int ISTORE = 54;
+    public static final int ASTORE = 58;
     public static final int IF_ACMPEQ = 165;
     public static final int IF_ACMPNE = 166;
 

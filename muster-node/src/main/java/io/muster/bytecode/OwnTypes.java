@@ -5,13 +5,18 @@ import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells which types belong to the application of some beans, and finds their subtypes. Thread-safe. */
 public final class OwnTypes {
+    /** The maximum number of classes to load. A larger application has shaded its libraries in. */
+    private static final int CLASSES_MAX = 10_000;
+
     private final List<Class<?>> beans;
 
     /** Describes the application of the given bean classes. */
@@ -37,19 +42,22 @@ public final class OwnTypes {
     public List<Class<?>> implementations(Class<?> type) throws IOException {
         List<Class<?>> roots = Stream.concat(beans.stream(), Stream.of(type)).toList();
         ApplicationContent content = ApplicationContent.of(roots);
-        OwnClasses classes = OwnClasses.of(content, roots);
-        if (classes.tooMany() || !content.listsOwnClasses()) {
+        Map<Listing, Class<?>> archives = new LinkedHashMap<>();
+        roots.forEach(root -> content.archiveOf(root).ifPresent(archive -> archives.putIfAbsent(archive, root)));
+        List<String> names =
+                archives.keySet().stream().flatMap(Listing::classNames).toList();
+        if (names.size() > CLASSES_MAX
+                || roots.stream().anyMatch(root -> content.archiveOf(root).isEmpty())) {
             throw new IOException("the classes of the application cannot be listed");
         }
-        List<Class<?>> subtypes = load(classes.substitutes(type).stream());
+        List<Class<?>> subtypes = load(archives.entrySet().stream()
+                .flatMap(each -> Substitutes.of(type, each.getKey(), "", each.getValue()).stream()));
         Set<String> functional = Stream.concat(Stream.of(type), subtypes.stream())
                 .filter(Class::isInterface)
                 .map(each -> ")" + each.descriptorString())
                 .collect(Collectors.toSet());
         if (!functional.isEmpty()) {
-            for (Class<?> user : load(content.ownFiles().keySet().stream()
-                    .filter(ContentRules::isClass)
-                    .map(file -> file.substring(0, file.lastIndexOf('.'))))) {
+            for (Class<?> user : load(names.stream())) {
                 refuseLambdas(user, functional);
             }
         }

@@ -8,8 +8,9 @@
  *   <li>{@link io.muster.bytecode.CodeFingerprint}: all classes that code can reach.
  *   <li>{@link io.muster.bytecode.ReleaseFingerprint}: the classes in the signatures of a state machine.
  *   <li>{@link io.muster.bytecode.CodeSources}: all classes of a jar or directory.
- *   <li>{@link io.muster.bytecode.ApplicationContent}: all classes and resources of an application and its libraries.
- *   <li>{@link io.muster.bytecode.MethodFingerprints}: everything that can change what one method does.
+ *   <li>{@link io.muster.bytecode.ApplicationContent}: all classes and resources of an application and its libraries,
+ *       with the configuration that {@link io.muster.bytecode.WriteInputs} finds.
+ *   <li>{@link io.muster.bytecode.MethodFingerprints}: the code of a write that depends on nothing else.
  * </ul>
  *
  * <p>This package is internal: it may change in any release. It belongs to the node's codec layer.

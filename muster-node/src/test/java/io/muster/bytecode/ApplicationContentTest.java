@@ -3,15 +3,22 @@ package io.muster.bytecode;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.URLConnection;
+import java.net.URLStreamHandler;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,9 +89,8 @@ class ApplicationContentTest {
                 "application.yaml",
                 "muster.properties",
                 "log4j2.xml",
-                "tls/node.p12",
+                "keystore.p12",
                 ".env",
-                "server.log.1",
                 "META-INF/maven/shop/pom.properties",
                 "META-INF/SHOP.SF",
                 "META-INF/jandex.idx",
@@ -92,6 +98,57 @@ class ApplicationContentTest {
             assertEquals(before, hash(build.with(name, "x").classes()), name);
         }
         assertEquals(before, hash(build.jar(0)));
+    }
+
+    @Test
+    void countsFilesThatOnlyResembleConfiguration() throws Exception {
+        ApplicationContent before = content();
+        for (String name : List.of(
+                "rules/application.yaml", "application-fees.properties", "partner.pem", ".rules/fees", "prices.log")) {
+            build.with(name, "x");
+            ApplicationContent after = content();
+            assertNotEquals(before.hash(), after.hash(), name);
+            assertEquals(before.formerHash(), after.formerHash(), name);
+            assertNotEquals(before.hash(), after.formerHash(), name);
+            assertTrue(after.files().containsKey(name), name);
+            before = after;
+        }
+    }
+
+    @Test
+    void countsConfigurationThatACommandNames() throws Exception {
+        for (String read : List.of(
+                "getClass().getResource(\"/application-prod.properties\")",
+                "getClass().getResource(\"/application-\" + stage + \".properties\")",
+                "java.util.ResourceBundle.getBundle(\"application-prod\")")) {
+            build.compile("package shop; class Shop { String log() { return \"logging.properties\"; }"
+                    + " public Object apply(String stage) { return " + read + "; } }");
+            long before = content().hash();
+            build.with("logging.properties", read);
+            assertEquals(before, content().hash(), read);
+            build.with("application-prod.properties", read);
+            assertNotEquals(before, content().hash(), read);
+        }
+    }
+
+    private ApplicationContent content() throws Exception {
+        try (URLClassLoader loader = TestBuild.loader(build.classes())) {
+            return ApplicationContent.ofMachine(loader.loadClass("shop.Shop"));
+        }
+    }
+
+    @Test
+    void summarizesManyFilesAndReadsTheVersion() throws Exception {
+        assertNull(content().version());
+        build.with("META-INF/maven/shop/shop/pom.properties", "version=1.2\n");
+        assertEquals("1.2", content().version());
+        build.with("META-INF/MANIFEST.MF", "Implementation-Version: 1.3\r\n").with("zone.yaml", "a");
+        assertEquals("1.3", content().version());
+        for (int i = 0; i < 300; i++) {
+            build.with("web/" + i, "x");
+        }
+        assertEquals(256, content().files().size());
+        assertTrue(content().files().keySet().containsAll(List.of("zone.yaml", "shop/*.class", "other files")));
     }
 
     @Test
@@ -173,13 +230,14 @@ class ApplicationContentTest {
     }
 
     @Test
-    void hashesWhatTheRootsReachIfTheLoaderHasNoPath() throws Exception {
+    void listsTheLocationOfTheClassFilesIfTheLoaderHasNoPath() throws Exception {
         long before = withoutPath(true).hash();
         build.compile(APPLICATION.replace("19", "21"));
         long changed = withoutPath(true).hash();
         assertNotEquals(before, changed);
-        build.with("shop/rates.csv", "21");
+        build.with("shop/unnamed.csv", "21");
         assertNotEquals(changed, withoutPath(true).hash());
+        assertNull(withoutPath(true).unreadable());
     }
 
     @Test
@@ -187,26 +245,48 @@ class ApplicationContentTest {
         assertEquals("shop.Shop", withoutPath(false).unreadable());
     }
 
-    private ApplicationContent withoutPath(boolean resources) throws Exception {
-        try (URLClassLoader files = TestBuild.loader(build.classes())) {
-            ClassLoader loader = new ClassLoader(null) {
-                @Override
-                protected Class<?> findClass(String name) throws ClassNotFoundException {
-                    try {
-                        byte[] bytes = Files.readAllBytes(build.classes().resolve(name.replace('.', '/') + ".class"));
-                        return defineClass(name, bytes, 0, bytes.length);
-                    } catch (IOException e) {
-                        throw new ClassNotFoundException(name, e);
-                    }
-                }
+    @Test
+    void namesAClassWhoseLoaderCannotBeListed() throws Exception {
+        assertEquals("shop.Shop", withoutPath(ApplicationContentTest::opaque).unreadable());
+    }
 
+    private static URL opaque(URL file) {
+        try {
+            return URL.of(URI.create("opaque:" + file.getPath()), new URLStreamHandler() {
                 @Override
-                protected URL findResource(String name) {
-                    return resources ? files.findResource(name) : null;
+                protected URLConnection openConnection(URL any) throws IOException {
+                    return file.openConnection();
                 }
-            };
-            return ApplicationContent.of(List.of(loader.loadClass("shop.Shop")));
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    private ApplicationContent withoutPath(boolean resources) throws Exception {
+        return withoutPath(url -> resources ? url : null);
+    }
+
+    private ApplicationContent withoutPath(UnaryOperator<URL> served) throws Exception {
+        // The loader stays open, because the content reads class files later. A directory holds no handle.
+        URLClassLoader files = TestBuild.loader(build.classes());
+        ClassLoader loader = new ClassLoader(null) {
+            @Override
+            protected Class<?> findClass(String name) throws ClassNotFoundException {
+                try {
+                    byte[] bytes = Files.readAllBytes(build.classes().resolve(name.replace('.', '/') + ".class"));
+                    return defineClass(name, bytes, 0, bytes.length);
+                } catch (IOException e) {
+                    throw new ClassNotFoundException(name, e);
+                }
+            }
+
+            @Override
+            protected URL findResource(String name) {
+                return Optional.ofNullable(files.findResource(name)).map(served).orElse(null);
+            }
+        };
+        return ApplicationContent.of(List.of(loader.loadClass("shop.Shop")));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class MethodFingerprintsTest {
             @Retention(RetentionPolicy.RUNTIME) @Target(ElementType.TYPE_USE) @interface Max { int value(); }
             class Bank {
                 static final int LIMIT = 101;
-                static long start = 102L;
+                static final Long START = 102L;
                 List<@Max(103) Line> lines = new ArrayList<>(104);
                 Rates rates;
                 Fee fee;
@@ -43,7 +44,7 @@ class MethodFingerprintsTest {
                     IntSupplier amount = () -> credit() + 105;
                     total += amount.getAsInt() + rates.rate() + fee.value() + shape.area() + Texts.size();
                     switch (times) { case 106: total++; break; case 9000: total--; break; default: }
-                    try { lines.size(); } catch (IllegalStateException e) { return "shop.Named".length(); }
+                    try { lines.size(); } catch (IllegalStateException e) { return new Named().value; }
                     /*lookup*/
                     return times > 0 ? deposit(shape, times - 1) : total;
                 }
@@ -56,8 +57,7 @@ class MethodFingerprintsTest {
             class Texts { static int size() { return 110; } }
             interface Rates { int rate(); }
             class FixedRates implements Rates { public int rate() { return 111; } }
-            record Fee(int value) {}
-            class Fees { Fee produce() { return new Fee(112); } }
+            record Fee(int value) { Fee { value += 112; } }
             interface Shape { int area(); }
             class Square implements Shape { public int area() { return 113; } }
             class Named { int value = 114; }
@@ -70,6 +70,8 @@ class MethodFingerprintsTest {
             import java.lang.annotation.*;
             @Retention(RetentionPolicy.RUNTIME) public @interface Write { boolean rollback() default false; }
             """;
+
+    private static final long OPEN = 0;
 
     private static byte[] writeAnnotation;
 
@@ -86,7 +88,7 @@ class MethodFingerprintsTest {
     private TestBuild build(String source) throws Exception {
         TestBuild build = TestBuild.empty(directory).with("io/muster/cdi/Write.class", "");
         Files.write(build.classes().resolve("io/muster/cdi/Write.class"), writeAnnotation);
-        return build.compile(source).with("META-INF/services/a.B", "shop.Provider # one");
+        return build.compile(source).with("META-INF/services/io.muster.spi.ValueCodec", "shop.Provider # one");
     }
 
     private static Method method(Class<?> bean, String name) {
@@ -103,24 +105,32 @@ class MethodFingerprintsTest {
     private static long reach(Path... locations) throws Exception {
         try (URLClassLoader loader = TestBuild.loader(locations)) {
             Class<?> bank = loader.loadClass("shop.Bank");
-            List<Class<?>> beans = List.of(bank, loader.loadClass("shop.Rest"));
-            Map<Class<?>, List<Class<?>>> producers =
-                    Map.of(loader.loadClass("shop.Fee"), List.of(loader.loadClass("shop.Fees")));
-            long hash = MethodFingerprints.of(List.of(bank), beans, producers).reach(bank, method(bank, "deposit"));
-            assertNotEquals(0, hash);
-            return hash;
+            return fingerprints(bank).reach(bank, method(bank, "deposit")).orElse(OPEN);
         }
+    }
+
+    private static MethodFingerprints fingerprints(Class<?> bank) {
+        OwnClasses classes = new OwnClasses(
+                ApplicationContent.of(List.of(bank)),
+                field -> (field.getModifiers() & (Modifier.TRANSIENT | Modifier.STATIC)) == 0);
+        WriteInputs inputs = new WriteInputs(classes, List.of());
+        Stream.of(bank.getDeclaredMethods())
+                .filter(each -> Declarations.has(each, "Write"))
+                .forEach(each -> inputs.add(bank, each));
+        return new MethodFingerprints(classes, inputs);
     }
 
     private long uses(String source, String name) throws Exception {
         try (URLClassLoader loader = TestBuild.loader(build(source).classes())) {
-            return MethodFingerprints.uses(method(loader.loadClass("shop.Bank"), name));
+            Class<?> bank = loader.loadClass("shop.Bank");
+            return fingerprints(bank).uses(method(bank, name));
         }
     }
 
     @Test
     void changesWithEverythingThatTheMethodReaches() throws Exception {
         long before = reach(APPLICATION);
+        assertNotEquals(OPEN, before);
         for (int number = 101; number <= 115; number++) {
             assertNotEquals(before, reach(APPLICATION.replace("" + number, "99")), "constant " + number);
         }
@@ -138,6 +148,7 @@ class MethodFingerprintsTest {
     @Test
     void ignoresCommentsOtherMethodsAndCallers() throws Exception {
         long before = reach(APPLICATION);
+        assertNotEquals(OPEN, before);
         assertEquals(
                 before,
                 reach(APPLICATION.replace("/*lookup*/", "\n// A comment.\n").replace("amount", "sum")));
@@ -150,58 +161,80 @@ class MethodFingerprintsTest {
     }
 
     @Test
-    void changesWithResourcesAndLibrariesButNotWithConfiguration() throws Exception {
+    void aClosedReachIgnoresResourcesAndLibraries() throws Exception {
         TestBuild build = build(APPLICATION);
         long before = reach(build.classes());
-        assertEquals(before, reach(build.with("application.yaml", "x").jar(0)));
-        assertNotEquals(
+        assertNotEquals(OPEN, before);
+        assertEquals(
                 before,
                 reach(
-                        build.classes(),
+                        build.with("index.html", "x").jar(0),
                         TestBuild.empty(directory).with("A.class", "1").jar(0)));
-        assertNotEquals(before, reach(build.with("rates.csv", "19").classes()));
     }
 
     @Test
-    void followsALibraryBackToOwnClasses() throws Exception {
-        String source = APPLICATION.replace("return 110;", "return new Callback().value;")
-                + "class Callback { int value = 5; }";
-        long[] hashes = new long[2];
-        for (int i = 0; i < 2; i++) {
-            Path own = build(source.replace("value = 5", "value = " + i)).classes();
+    void aLibraryOpensTheReachAlsoAsASubclassThatAnotherWriteStores() throws Exception {
+        for (String moved : List.of("Texts.class", "FixedRates.class")) {
+            Path own = build(APPLICATION.replace("/*first*/", "@Write void fix() { rates = new FixedRates(); }"))
+                    .classes();
             Path library =
                     Files.createDirectories(TestBuild.empty(directory).classes().resolve("shop"));
-            Files.move(own.resolve("shop/Texts.class"), library.resolve("Texts.class"));
-            hashes[i] = reach(own, library.getParent());
+            Files.move(own.resolve("shop").resolve(moved), library.resolve(moved));
+            assertEquals(OPEN, reach(own, library.getParent()), moved);
         }
-        assertNotEquals(hashes[0], hashes[1]);
     }
 
     @Test
-    void coversAllOwnClassesIfReachedCodeLooksUpByName() throws Exception {
+    void reflectionResourcesAndSettingsOpenTheReach() throws Exception {
         for (String lookup : List.of(
                 "Class.forName(toString())",
-                "getClass().getClassLoader().loadClass(toString())",
+                "getClass().getResource(toString())",
                 "ServiceLoader.load(Rates.class)",
-                "getClass().getMethod(toString()).invoke(this)",
+                "ResourceBundle.getBundle(toString())",
+                "Long.getLong(toString())",
+                "UnaryOperator<String> get = System::getenv",
+                "new java.io.File(toString()).length()",
                 "java.lang.invoke.MethodHandles.lookup()")) {
-            String source = APPLICATION.replace("/*lookup*/", "try { " + lookup + "; } catch (Exception e) {}");
-            assertNotEquals(reach(source), reach(source.replace("204", "99")), lookup);
+            assertEquals(
+                    OPEN,
+                    reach(APPLICATION.replace("/*lookup*/", "try { " + lookup + "; } catch (Exception e) {}")),
+                    lookup);
         }
         String elsewhere = APPLICATION.replace("return 202;", "ServiceLoader.load(Rates.class); return 202;");
         assertEquals(reach(APPLICATION), reach(elsewhere));
     }
 
     @Test
-    void isZeroWithoutAClassFile() throws Exception {
+    void onlyStateAndConstantsKeepTheReachClosed() throws Exception {
+        String reading = APPLICATION.replace("/*lookup*/", "total += String.valueOf(x).length();");
+        for (String field : List.of(
+                "transient int x;",
+                "static int x;",
+                "static final int[] x = {1};",
+                "static final List<String> x = new ArrayList<>();",
+                "static final List<int[]> x = List.of();",
+                "static final List<String> x = START > 0 ? new ArrayList<>() : List.of();",
+                "enum Mode { ONE; int rate; } static final Mode x = Mode.ONE;",
+                "int x; Bank(int injected) {}")) {
+            assertEquals(OPEN, reach(reading.replace("/*first*/", field)), field);
+        }
+        for (String field : List.of(
+                "int x; transient int unread = 1;",
+                "static final Map<String, Line> x = Map.of();",
+                "enum Mode { ONE } static final Mode x = Mode.values()[0];")) {
+            assertNotEquals(OPEN, reach(reading.replace("/*first*/", field)), field);
+        }
+    }
+
+    @Test
+    void isOpenWithoutAClassFile() throws Exception {
         Path classes = build(APPLICATION).classes();
         try (URLClassLoader loader = TestBuild.loader(classes)) {
             Class<?> bank = loader.loadClass("shop.Bank");
             Method deposit = method(bank, "deposit");
             Files.delete(classes.resolve("shop/Bank.class"));
-            assertEquals(
-                    0, MethodFingerprints.of(List.of(bank), List.of(), Map.of()).reach(bank, deposit));
-            assertEquals(0, MethodFingerprints.uses(deposit));
+            assertTrue(fingerprints(bank).reach(bank, deposit).isEmpty());
+            assertEquals(0, fingerprints(bank).uses(deposit));
         }
     }
 

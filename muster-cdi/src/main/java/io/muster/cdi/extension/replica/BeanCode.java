@@ -3,30 +3,40 @@ package io.muster.cdi.extension.replica;
 import io.muster.bytecode.ApplicationContent;
 import io.muster.bytecode.CodeFingerprint;
 import io.muster.bytecode.MethodFingerprints;
+import io.muster.bytecode.OwnClasses;
+import io.muster.bytecode.WriteInputs;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.state.StateField;
 import io.muster.release.CodeOutline;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanContainer;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.security.CodeSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +49,12 @@ public final class BeanCode {
     private final List<Class<?>> roots;
     private final List<Class<?>> implementations = new ArrayList<>();
     private final Map<Class<?>, List<Class<?>>> producers = new HashMap<>();
-    private CodeFingerprint.@Nullable Reached reached;
+    private final Config config = ConfigProvider.getConfig();
+    private @Nullable Long fingerprint;
+    private @Nullable Analysis analysis;
+
+    /** The results of reading the class files, which are not kept. */
+    private record Analysis(ApplicationContent content, CodeOutline outline) {}
 
     /** Records the beans of a container. Class files are read when the hash is first needed. */
     public BeanCode(List<ReplicatedBean<?>> beans, BeanContainer container) {
@@ -77,23 +92,68 @@ public final class BeanCode {
         return source == null ? null : String.valueOf(source.getLocation());
     }
 
-    long fingerprint() {
-        return reached().fingerprint();
-    }
-
-    private synchronized CodeFingerprint.Reached reached() {
-        if (reached == null) {
-            reached = CodeFingerprint.of(roots, implementations, producers);
+    synchronized long fingerprint() {
+        if (fingerprint == null) {
+            fingerprint = CodeFingerprint.of(roots, implementations, producers);
         }
-        return reached;
+        return fingerprint;
     }
 
     ApplicationContent content() {
-        return ApplicationContent.of(roots);
+        return analysis().content;
     }
 
     CodeOutline outline() {
-        MethodFingerprints fingerprints = MethodFingerprints.of(roots, implementations, producers, reached());
+        return analysis().outline;
+    }
+
+    private synchronized Analysis analysis() {
+        if (analysis == null) {
+            ApplicationContent files = ApplicationContent.of(roots);
+            Set<Field> stored = beans.stream().flatMap(BeanCode::stateFields).collect(Collectors.toSet());
+            OwnClasses classes = new OwnClasses(files, stored::contains);
+            WriteInputs inputs = new WriteInputs(classes, implementations);
+            beans.forEach(bean -> writes(bean).forEach(write -> inputs.add(bean.javaClass(), write)));
+            Set<String> local = Stream.of(
+                            Objects.toString(property("muster.node.local"), "").split(",", -1))
+                    .map(String::strip)
+                    .collect(Collectors.toSet());
+            ApplicationContent content = files.with(
+                    inputs.names(), inputs.names().properties(config::getPropertyNames, this::property), local);
+            long release = content.unreadable() == null ? content.hash() ^ fingerprint() : 0;
+            analysis = new Analysis(content, outlineOf(new MethodFingerprints(classes, inputs), release));
+        }
+        return analysis;
+    }
+
+    private static Stream<Field> stateFields(ReplicatedBean<?> bean) {
+        Set<String> ids = bean.state().fields().stream().map(StateField::id).collect(Collectors.toSet());
+        return Stream.<Class<?>>iterate(bean.javaClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> Stream.of(type.getDeclaredFields()))
+                .filter(field -> ids.contains(field.getDeclaringClass().getSimpleName() + "." + field.getName()));
+    }
+
+    private static Stream<Method> writes(ReplicatedBean<?> bean) {
+        return Stream.concat(
+                        StreamSupport.stream(bean.methods().spliterator(), false)
+                                .filter(BeanMethod.WriteMethod.class::isInstance)
+                                .map(write -> write.invoker().method()),
+                        bean.migrations().stream()
+                                .map(migration -> migration.invoker().method()))
+                .sorted(Comparator.comparing(Method::toString));
+    }
+
+    private @Nullable String property(String name) {
+        try {
+            return config.getConfigValue(name).getValue();
+        } catch (NoSuchElementException | IllegalArgumentException | SecurityException unresolved) {
+            // A write gets no value either.
+            return null;
+        }
+    }
+
+    /** Returns the outline. {@code release} is the hash on which a write with an open reach depends. */
+    private CodeOutline outlineOf(MethodFingerprints fingerprints, long release) {
         SortedMap<String, List<TypeCodec<?>>> state = new TreeMap<>();
         SortedMap<String, List<TypeCodec<?>>> writes = new TreeMap<>();
         SortedMap<String, List<TypeCodec<?>>> reads = new TreeMap<>();
@@ -110,11 +170,15 @@ public final class BeanCode {
                             write.formerly().stream().map(id -> prefix + id).toList();
                     operations.put(
                             prefix + write.id(),
-                            operation(write, code, fingerprints.reach(bean.javaClass(), code), formerly));
+                            operation(
+                                    write,
+                                    fingerprints.uses(code),
+                                    fingerprints.reach(bean.javaClass(), code).orElse(release),
+                                    formerly));
                     Stream.concat(formerly.stream(), Stream.of(prefix + write.id()))
                             .forEach(name -> addCall(writes, name, write.arguments(), write.result()));
                 } else if (method instanceof BeanMethod.ReadMethod read) {
-                    operations.put(prefix + read.id(), operation(read, code, 0, List.of()));
+                    operations.put(prefix + read.id(), operation(read, fingerprints.uses(code), 0, List.of()));
                     addCall(reads, prefix + read.id(), read.arguments(), read.result());
                 }
             }
@@ -123,14 +187,15 @@ public final class BeanCode {
                 StoredTypes.of(state), StoredTypes.of(writes), StoredTypes.of(reads), operations, dropped);
     }
 
-    private static CodeOutline.Operation operation(BeanMethod method, Method code, long reach, List<String> formerly) {
+    private static CodeOutline.Operation operation(BeanMethod method, long uses, long reach, List<String> formerly) {
+        Method code = method.invoker().method();
         String signature = Stream.concat(Stream.of(code.getParameterTypes()), Stream.of(code.getReturnType()))
                 .map(Class::getSimpleName)
                 .collect(Collectors.joining(","));
         return new CodeOutline.Operation(
                 method instanceof BeanMethod.WriteMethod,
                 signature,
-                MethodFingerprints.uses(code),
+                uses,
                 reach,
                 formerly,
                 method.failures().ownNames());
