@@ -1,5 +1,7 @@
 package io.muster.runtimes;
 
+import io.muster.MusterNode;
+import io.muster.cdi.Cluster;
 import io.muster.service.collection.ReplicatedCounter;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.service.job.Jobs;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** The operations that the suite calls, independent of HTTP. */
 @ApplicationScoped
@@ -39,6 +42,9 @@ public class Shop {
 
     @Inject
     LifeCycle lifeCycle;
+
+    @Inject
+    Cluster cluster;
 
     @Inject
     Locks locks;
@@ -105,6 +111,13 @@ public class Shop {
             }
             case "ticks" -> ticks.get();
             case "tag" -> tags.merge("all", List.of(argument), (old, added) -> List.of(old.getLast(), argument));
+            case "release" ->
+                cluster.administration().release(MusterNode.DEFAULT_GROUP).stream()
+                        .flatMap(status -> status.nodes().stream())
+                        .filter(node -> node.id().equals(argument))
+                        .flatMap(node -> Stream.ofNullable(node.release()))
+                        .findFirst()
+                        .orElse("none");
             case "deployment" -> deployment;
             case "pid" -> ProcessHandle.current().pid();
             default -> throw new IllegalArgumentException(operation);

@@ -18,25 +18,24 @@ import org.postgresql.Driver;
 enum Platform {
     HELIDON {
         @Override
-        List<String> command(Server server) {
+        List<String> command(Server server) throws IOException {
             return onClassPath(server, "helidon", "io.helidon.Main");
         }
     },
     QUARKUS {
         @Override
-        List<String> command(Server server) {
+        List<String> command(Server server) throws IOException {
             return List.of(
                     server.java(),
                     "-Dquarkus.http.host=127.0.0.1",
                     "-Dquarkus.http.port=" + server.httpPort(),
                     "-jar",
-                    built(server.database().isPresent() ? "orders-quarkus" : "quarkus", "quarkus-app/quarkus-run.jar")
-                            .toString());
+                    quarkus(server).resolve("quarkus-run.jar").toString());
         }
     },
     WELD {
         @Override
-        List<String> command(Server server) {
+        List<String> command(Server server) throws IOException {
             return onClassPath(server, "weld", "io.muster.runtimes.WeldMain");
         }
     },
@@ -167,8 +166,21 @@ enum Platform {
         throw new UnsupportedOperationException(this + " deploys only at its start");
     }
 
-    private static Path war(Server server) {
-        return server.database().isPresent() ? built("orders-war", "orders.war") : built("war", "shop.war");
+    private static Path quarkus(Server server) throws IOException {
+        if (server.database().isPresent()) {
+            return built("orders-quarkus", "quarkus-app");
+        }
+        Path application = server.directory().resolve("quarkus-app");
+        Trees.copy(built("quarkus", "quarkus-app"), application);
+        Path jar = application.resolve("app/shop.jar");
+        Files.move(server.rebuild(jar), jar, StandardCopyOption.REPLACE_EXISTING);
+        return application;
+    }
+
+    private static Path war(Server server) throws IOException {
+        return server.database().isPresent()
+                ? built("orders-war", "orders.war")
+                : server.rebuild(built("war", "shop.war"));
     }
 
     private static String libertyDatabase(String url) {
@@ -190,8 +202,9 @@ enum Platform {
         return Path.of("..", module, "target", file).toAbsolutePath().normalize();
     }
 
-    private static List<String> onClassPath(Server server, String module, String main) {
-        String path = built(module, "shop.jar") + File.pathSeparator + built(module, "libs") + File.separator + "*";
+    private static List<String> onClassPath(Server server, String module, String main) throws IOException {
+        String path = server.rebuild(built(module, "shop.jar")) + File.pathSeparator + built(module, "libs")
+                + File.separator + "*";
         return List.of(
                 server.java(), "-Dserver.host=127.0.0.1", "-Dserver.port=" + server.httpPort(), "-cp", path, main);
     }
@@ -199,10 +212,8 @@ enum Platform {
     private static List<String> payara(Server server, String jar) throws IOException {
         // Payara Micro deploys again only from a directory.
         Path application = server.directory().resolve("shop");
-        if (!Files.exists(application)) {
-            try (FileSystem war = FileSystems.newFileSystem(war(server))) {
-                Trees.copy(war.getPath("/"), application);
-            }
+        try (FileSystem war = FileSystems.newFileSystem(war(server))) {
+            Trees.copy(war.getPath("/"), application);
         }
         Path commands = Files.writeString(server.directory().resolve("preboot.txt"), """
                 set configs.config.server-config.network-config.network-listeners\

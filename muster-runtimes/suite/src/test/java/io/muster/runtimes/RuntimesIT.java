@@ -88,6 +88,9 @@ class RuntimesIT {
         Server one = servers.get(0);
         Server two = servers.get(1);
         beans(one, two);
+        String release = awaitRelease(one, "n1");
+        assertEquals(release, awaitRelease(one, "n2"), "each node runs its own build of one source");
+        assertEquals(release, awaitRelease(one, "n3"), "each node runs its own build of one source");
         if (runtime != Platform.WELD) {
             microProfile(one);
         }
@@ -117,11 +120,33 @@ class RuntimesIT {
         assertEquals(notes + ",destroyed", two.call("notes", "-"));
         assertEquals("10", one.call("take", "pen"));
         assertEquals("1 [ink]", two.call("wishes", "-"));
+        assertEquals(release, awaitRelease(one, "n2"));
+        changeResource(one, servers.get(2), release);
+    }
+
+    private static String awaitRelease(Server asked, String node) {
+        Await.until("the release of " + node, TIMEOUT, () -> !asked.call("release", node)
+                .equals("none"));
+        return asked.call("release", node);
+    }
+
+    /** Starts the stopped third node with a changed resource, and kills it when it has announced another release. */
+    private void changeResource(Server one, Server three, String release) throws IOException {
+        three.kill();
+        three.changeResource();
+        three.start(peers());
+        Await.until("a new release; see " + three.directory(), START, () -> !List.of(release, "none")
+                .contains(one.call("release", "n3")));
+        three.kill();
+    }
+
+    private String peers() {
+        return servers.stream().map(Server::peer).collect(Collectors.joining(","));
     }
 
     private void start(List<Server> some) throws IOException {
         for (Server server : some) {
-            server.start(servers.stream().map(Server::peer).collect(Collectors.joining(",")));
+            server.start(peers());
         }
         some.forEach(server -> Await.until("readiness; see " + server.directory(), START, server::ready));
     }

@@ -30,6 +30,7 @@ final class Server implements AutoCloseable {
     private final FreePort cluster = FreePort.lease();
     private Process process;
     private String jdbcUrl;
+    private String resource = "vat=19";
 
     Server(Platform runtime, Path javaHome, String id, Path parent) throws IOException {
         this.runtime = runtime;
@@ -41,6 +42,17 @@ final class Server implements AutoCloseable {
     /** Makes this server run the application with JPA, with a database as its default data source. */
     void useDatabase(String url) {
         jdbcUrl = url;
+    }
+
+    /** Changes a resource in the build that the next start deploys. */
+    void changeResource() {
+        resource = "vat=7";
+    }
+
+    /** Returns a build of an archive that only this server has. */
+    Path rebuild(Path archive) throws IOException {
+        return Archives.rebuild(
+                archive, Files.createDirectories(directory.resolve("build")).resolve(archive.getFileName()), resource);
     }
 
     Optional<String> database() {
