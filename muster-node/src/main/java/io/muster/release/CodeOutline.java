@@ -51,6 +51,10 @@ public record CodeOutline(
                     && signature.equals(other.signature)
                     && (uses == other.uses || 2 * Long.bitCount(uses & other.uses) > Long.bitCount(uses | other.uses));
         }
+
+        long parameters() {
+            return signature.chars().filter(each -> each == ',').count();
+        }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -151,7 +155,7 @@ public record CodeOutline(
                         Stream.of(misreadWrites(active), misread(active.reads, reads)),
                         active.operations.entrySet().stream()
                                 .map(old -> offers(old.getKey())
-                                        ? renamedException(old.getKey(), old.getValue(), active)
+                                        ? changed(old.getKey(), old.getValue(), active)
                                         : old.getValue().write || !copiesState
                                                 ? renamed(old.getKey(), old.getValue(), active)
                                                 : null))
@@ -160,19 +164,43 @@ public record CodeOutline(
                 .orElse(null);
     }
 
+    /** Compares an operation of the active release with the one that this build offers under its name. */
+    private @Nullable String changed(String name, Operation old, CodeOutline active) {
+        boolean fits = operations.entrySet().stream()
+                .filter(each ->
+                        each.getKey().equals(name) || each.getValue().formerly.contains(name))
+                .allMatch(each -> each.getValue().parameters() == old.parameters());
+        return fits ? renamedException(name, old, active) : otherParameters(name);
+    }
+
+    private static String otherParameters(String name) {
+        return "calls would fail during the rollout, because the parameters of " + name
+                + " have changed. Keep that method, add the new one, and call it from the next deployment on";
+    }
+
+    private static String withoutParameters(String name) {
+        return name.replaceFirst("\\(.*", "");
+    }
+
     private @Nullable String renamed(String name, Operation old, CodeOutline active) {
         String bean = name.substring(0, name.indexOf('.') + 1);
         String id = name.substring(bean.length());
         for (Map.Entry<String, Operation> each : operations.entrySet()) {
             String added = each.getKey();
-            if (added.startsWith(bean)
-                    && !active.offers(added)
-                    && old.resembles(each.getValue())
-                    && !dropped.contains(name)
-                    && !active.dropped.contains(added)) {
-                String line = old.write
-                        ? "@Write(id = \"" + id + "\")"
-                        : "@Formerly(\"" + id.replaceFirst("\\(.*", "") + "\")";
+            if (!added.startsWith(bean)
+                    || active.offers(added)
+                    || dropped.contains(name)
+                    || active.dropped.contains(added)) {
+                continue;
+            }
+            if (old.write == each.getValue().write
+                    && !old.signature.equals(each.getValue().signature)
+                    && withoutParameters(added).equals(withoutParameters(name))) {
+                return otherParameters(name) + ". To let them fail, add @Dropped(\"" + id + "\") to the bean";
+            }
+            if (old.resembles(each.getValue())) {
+                String line =
+                        old.write ? "@Write(id = \"" + id + "\")" : "@Formerly(\"" + withoutParameters(id) + "\")";
                 return advice(added, line, id);
             }
         }

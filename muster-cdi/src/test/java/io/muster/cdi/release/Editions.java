@@ -1,5 +1,6 @@
 package io.muster.cdi.release;
 
+import io.muster.Dropped;
 import io.muster.Formerly;
 import io.muster.LargeMap;
 import io.muster.cdi.Replicated;
@@ -75,6 +76,34 @@ final class Editions {
             }
             due = LocalDateTime.of(2031, 1, 1, 0, 0);
             return items.size();
+        }
+    }
+
+    @Replicated("Shelf")
+    public static class AddedParameter extends Fields {
+        @Write
+        public int stock(int count, int length, String text) {
+            return items.size();
+        }
+    }
+
+    @Replicated("Shelf")
+    @Dropped("stock(int,int)")
+    public static class AcceptedParameter extends AddedParameter {}
+
+    @Replicated("Shelf")
+    public static class AddedParameterWithOldId extends Fields {
+        @Write(id = "stock(int,int)")
+        public int stock(int count, int length, String text) {
+            return items.size();
+        }
+    }
+
+    @Replicated("Shelf")
+    public static class Overloaded extends Original {
+        @Write
+        public int stock(int count, int length, String text) {
+            return stock(count, length * text.length());
         }
     }
 

@@ -43,6 +43,11 @@ class RenamedCallsTest {
 
     private void assertStops(Class<?> build, String advice) {
         cluster.start(3, build);
+        cluster.await(
+                3,
+                () -> cluster.status(3).ready()
+                        || String.valueOf(cluster.status(3).reason()).contains("MUSTER-0611"));
+        assertFalse(cluster.status(3).ready());
         String reason = cluster.awaitReason(3, "MUSTER-0611");
         assertTrue(reason.contains(advice), reason);
         assertFalse(cluster.status(3).ready());
@@ -55,6 +60,20 @@ class RenamedCallsTest {
         assertStops(Editions.RenamedException.class, "Add @Formerly(\"Full\") to Crowded");
         assertStops(Editions.Retyped.class, "Shelf.due from LocalDateTime to Instant");
         assertEquals(ITEMS + 1, cluster.on(1, Original.class).stock(1, 1));
+    }
+
+    @Test
+    void anAddedParameterStopsTheFirstNodeUntilARemedyIsApplied() {
+        assertStops(Editions.AddedParameter.class, "add @Dropped(\"stock(int,int)\")");
+        assertStops(Editions.AddedParameterWithOldId.class, "the parameters of Shelf.stock(int,int) have changed");
+        cluster.deploy(3, Editions.AcceptedParameter.class);
+
+        for (int node = 3; node >= 1; node--) {
+            cluster.deploy(node, Editions.Overloaded.class);
+            assertEquals(ITEMS, cluster.on(1, Original.class).stock(0, 1));
+            assertEquals(ITEMS, cluster.on(3, Original.class).stock(0, 1));
+        }
+        assertEquals(ITEMS + 1, cluster.on(3, Editions.Overloaded.class).stock(1, 1, "x"));
     }
 
     @Test
