@@ -197,7 +197,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         donor.clear();
         firstState.clear();
         if (!ledger.isEmpty()) {
-            busy |= snapshots.step(view, health.needsTrial(view), this::wake);
+            busy |= snapshots.step(view, health.needsTrial(view), health.trialIndex(view), this::wake);
         }
         if (ledger.active() == 0) {
             boolean asks = group.asksForReleases();

@@ -29,6 +29,7 @@ final class ReleaseHealth {
     private final ActiveOutline outline;
     private final TailReplay replay;
     private final ReplicaCheck comparison;
+    private final TrialAge age;
     private final Supplier<@Nullable String> obstacle;
 
     // Whether this process has once met the readiness conditions of a rollout. If so, a later switch leaves it ready.
@@ -43,12 +44,14 @@ final class ReleaseHealth {
         this.outline = outline;
         this.replay = replay;
         this.comparison = new ReplicaCheck(group);
+        this.age = new TrialAge(group);
         this.obstacle = obstacle;
     }
 
     /** Records whether the pending switch is stalled, which only the agent knows, and updates {@code admitted}. */
     void update(ReleaseView view, long stalledNanos) {
         stalled = stalledNanos > STALLED_NANOS;
+        age.update(view);
         if (!admitted && view.ledger().active() != 0 && whyNotAdmitted(view) == null) {
             admitted = true;
         }
@@ -60,6 +63,25 @@ final class ReleaseHealth {
 
     boolean needsTrial(ReleaseView view) {
         return !view.replica() && (!admitted || group.desired(view) == group.own());
+    }
+
+    /**
+     * Returns whether this standby needs no further trial. A switch that needs an approval anyway gets none, because
+     * the snapshot for it could pause the writes of the last replica.
+     */
+    private boolean hasTried(ReleaseView view) {
+        Trial trial = view.trial();
+        return trial != null
+                && (age.isCurrent(view, trial) || (pausesTooLong(view) && group.desired(view) == group.own()));
+    }
+
+    /** Returns the least index of the state that the trial must use. */
+    long trialIndex(ReleaseView view) {
+        return hasTried(view) ? 0 : age.leastIndex();
+    }
+
+    private boolean pausesTooLong(ReleaseView view) {
+        return pause(view).compareTo(group.node().config().calls().writeTimeout()) > 0;
     }
 
     /** Returns why this standby's release cannot take over the state, or null if it can or needs no trial. */
@@ -92,7 +114,10 @@ final class ReleaseHealth {
 
     /** Returns whether this node knows enough for {@link #pause} to predict the pause of a switch. */
     boolean predicts(ReleaseView view) {
-        return needsTrial(view) && outline.isSettled(view) && !group.replicas().isEmpty();
+        return needsTrial(view)
+                && hasTried(view)
+                && outline.isSettled(view)
+                && !group.replicas().isEmpty();
     }
 
     /** Returns how long the switch to this node's release is expected to pause writes. */
@@ -111,20 +136,19 @@ final class ReleaseHealth {
         }
         // Without a replica, needs no trial or approval: no caller is served anyway, and loading the base is the trial.
         return group.replicas().isEmpty()
-                || (view.trial() != null
+                || (hasTried(view)
                         && awaitsApproval(view) == null
                         && !group.isDisputed()
                         && comparison.hasPassed(view));
     }
 
     private @Nullable String awaitsApproval(ReleaseView view) {
-        Duration timeout = group.node().config().calls().writeTimeout();
-        Duration pause = pause(view);
-        return pause.compareTo(timeout) <= 0 || view.ledger().isApproved(group.own())
+        return !pausesTooLong(view) || view.ledger().isApproved(group.own())
                 ? null
                 : NodeCodes.SWITCH_WAITS + " the switch to release " + ReleaseLedger.name(group.own())
                         + " may pause writes for "
-                        + pause.toMillis() + " ms, longer than muster.write.timeout: run 'muster release switch' to"
+                        + pause(view).toMillis()
+                        + " ms, longer than muster.write.timeout: run 'muster release switch' to"
                         + " begin it";
     }
 
@@ -172,7 +196,7 @@ final class ReleaseHealth {
         if (group.replicas().isEmpty()) {
             return noReplica(view);
         }
-        if (view.trial() == null || !view.announced() || !outline.isSettled(view)) {
+        if (!hasTried(view) || !view.announced() || !outline.isSettled(view)) {
             return NodeCodes.STANDBY
                     + " this node runs another release, and has not finished its trial with the group's state";
         }

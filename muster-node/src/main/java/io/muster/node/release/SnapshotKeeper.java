@@ -69,8 +69,9 @@ final class SnapshotKeeper {
      * whether work remains.
      *
      * @param needsTrial whether this standby's readiness or a switch depends on its trial
+     * @param trialIndex the least index of the state that the trial must use
      */
-    boolean step(ReleaseView view, boolean needsTrial, Runnable wake) {
+    boolean step(ReleaseView view, boolean needsTrial, long trialIndex, Runnable wake) {
         if (view.ledger().resolved() != resolved) {
             resolved = view.ledger().resolved();
             want(resolved);
@@ -88,7 +89,7 @@ final class SnapshotKeeper {
         running = null;
         compact(view);
         if (needsTrial) {
-            runTrial(view);
+            runTrial(view, trialIndex);
         }
         if (!view.replica() && !group.state().standing().givesSnapshot()) {
             return resolveDispute();
@@ -137,19 +138,18 @@ final class SnapshotKeeper {
         }
     }
 
-    private void runTrial(ReleaseView view) {
+    private void runTrial(ReleaseView view, long trialIndex) {
         Trial trial = view.trial();
         SnapshotMark mark = group.newestSnapshot();
         long pause = trial == null ? 0 : Math.max(TRIAL_RETRY_NANOS, 20 * trial.nanos());
         boolean failed = trial != null && trial.problem(view.ledger().acceptsLossBy(group.own())) != null;
         // Repeats a failed trial after new commands, which may have removed the data that made it fail.
         boolean repeats = trial != null && failed && group.state().lastCommand() > trial.index();
-        if (trial != null && (!repeats || group.now() - triedAt < pause)) {
+        boolean outdated = trial != null && !failed && trial.index() < trialIndex;
+        if (trial != null && !outdated && (!repeats || group.now() - triedAt < pause)) {
             return;
         }
-        long least = trial == null
-                ? view.ledger().opened()
-                : Math.max(trial.index() + 1, view.ledger().opened());
+        long least = Math.max(view.ledger().opened(), trial == null ? 0 : Math.max(trial.index() + 1, trialIndex));
         if (mark != null && mark.last().index() >= least) {
             triedAt = group.now();
             running = group.tasks().tryOut(mark);

@@ -7,6 +7,7 @@ import static io.muster.testing.release.JournalCluster.GROUP;
 import static io.muster.testing.release.JournalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -217,15 +218,47 @@ class SwitchScenarioTest {
     }
 
     @Test
-    void aReleaseThatWouldLoseValuesOfTheBaseIsAbortedAlthoughItsTrialPassed() {
+    void aTrialSeesTheWritesThatItsNodeHasMissed() {
         start();
+        sim.stop("n3");
+        write("n1");
+
+        cluster.deploy("n3", Build.LOSSY);
+
+        cluster.await("the trial to fail", () -> {
+            assertFalse(cluster.isReady("n3"));
+            return cluster.warning("n1").contains("Line.note");
+        });
+    }
+
+    @Test
+    void aCanaryRepeatsItsTrialBeforeItPausesWrites() {
+        start(200_000, SLOW_COPY);
         cluster.deploy("n3", Build.LOSSY);
         cluster.awaitReady();
         write("n1");
-        // Only n3, with its outdated trial, can begin the switch.
-        sim.runFor(Duration.ofSeconds(1));
 
         cluster.deploy("n2", Build.LOSSY);
+
+        cluster.await("the canary's trial to fail", () -> {
+            assertNull(cluster.status("n1").progress());
+            return cluster.status("n1").nodes().getLast().problem() != null;
+        });
+    }
+
+    @Test
+    void aReleaseThatWouldLoseValuesOfTheBaseIsAbortedAlthoughItsTrialPassed() {
+        cluster = JournalCluster.ofThree(7);
+        sim = cluster.sim;
+        cluster.deploy("n3", Build.LOSSY);
+        cluster.awaitReady();
+        sim.stop("n2");
+        write("n1");
+        long first = sim.node("n1").glance(GROUP).commitIndex();
+        cluster.deploy("n2", Build.LOSSY);
+        cluster.await(
+                "the state of the trial", () -> sim.node("n3").glance(GROUP).snapshotIndex() >= first);
+        write("n1");
         sim.runFor(Duration.ofSeconds(30));
 
         assertEquals(JournalCluster.name(A), cluster.status("n1").active());
