@@ -102,7 +102,10 @@ public final class OutlineFile {
         return groups.computeIfAbsent(group, any -> new Group());
     }
 
-    /** Returns whether the cluster may be new: a Muster version that writes this file created the data directory. */
+    /**
+     * Returns whether the cluster may be new: a Muster version that writes this file created the data directory, either
+     * empty or from a backup with releases.
+     */
     synchronized boolean mayBeNew() {
         return mayBeNew;
     }
@@ -127,6 +130,12 @@ public final class OutlineFile {
                     .findFirst()
                     .ifPresent(known.outlines::remove);
         }
+    }
+
+    /** Records the active release of a snapshot that came without this file, and that its cluster uses releases. */
+    synchronized void onRestored(int group, long release) {
+        of(group).active = release;
+        mayBeNew = true;
     }
 
     /** Records the active release of a group. */
