@@ -64,7 +64,7 @@ class DeploymentIT {
 
     @Test
     void aClusterWithoutTheKeyKeepsItsModeUntilTheKeyIsDeployed() throws Exception {
-        run(onLastRelease(BankBuilds.WITHOUT_KEY), () -> {
+        run(onVersion("4539715e", BankBuilds.WITHOUT_KEY), () -> {
             rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
             cluster.nodes().forEach(node -> assertFalse(node.printed().contains("opened at index"), node.id()));
             rollOut("key turned on", BankBuilds.WITH_KEY, () -> {}, () -> {});
@@ -74,8 +74,16 @@ class DeploymentIT {
 
     @Test
     void aClusterWithTheKeyKeepsItsReleases() throws Exception {
-        run(onLastRelease(BankBuilds.WITH_KEY), () -> {
+        run(onVersion("4539715e", BankBuilds.WITH_KEY), () -> {
             rollOut("Muster upgraded", BankBuilds.WITH_KEY, () -> {}, () -> {});
+            changeRule();
+        });
+    }
+
+    @Test
+    void aClusterWithReleasesByDefaultIsUpgradedAndThenTakesADeployment() throws Exception {
+        run(onVersion("775dac3b", BankBuilds.WITHOUT_KEY), () -> {
+            rollOut("Muster upgraded", BankBuilds.WITHOUT_KEY, () -> {}, () -> {});
             changeRule();
         });
     }
@@ -85,8 +93,8 @@ class DeploymentIT {
         run(jar(BankBuilds.WITHOUT_KEY), this::deployAll);
     }
 
-    private Path onLastRelease(int build) throws Exception {
-        return BankBuilds.jar(build, directory.resolve("old"), ReleasedExample.jar("4539715e"));
+    private Path onVersion(String commit, int build) throws Exception {
+        return BankBuilds.jar(build, directory.resolve("old"), ReleasedExample.jar(commit));
     }
 
     private void run(Path firstBuild, Deployments deployments) throws IOException {
