@@ -24,7 +24,9 @@ import java.lang.annotation.Target;
  * is unchanged. In a new cluster it runs on the initial state.
  *
  * <p>The state records the highest number that each bean has had. A release with a lower one is refused, because its
- * code predates the conversion. Keep the method with the highest number; its body may be empty once it has run.
+ * code predates the conversion. Keep the method with the highest number; its body may be empty once its input is
+ * {@linkplain io.muster.Dropped dropped}. A state that has not had the migration, and has values in a dropped field, is
+ * taken only with an operator's consent.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

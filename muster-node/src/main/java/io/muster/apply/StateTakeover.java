@@ -1,6 +1,7 @@
 package io.muster.apply;
 
 import io.muster.codec.state.Baseline;
+import io.muster.platform.ProbeScope;
 import io.muster.platform.ReplayScope;
 import io.muster.raft.Payload;
 import io.muster.release.ApplicationCode;
@@ -43,16 +44,23 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         REPLAY
     }
 
-    /** Loads a baseline into the handler. Returns null on failure; loading the whole state then reveals the cause. */
+    /**
+     * Loads a baseline into the handler. Returns null on failure; loading the whole state then reveals the cause. It
+     * also fails if a constructor uses {@code Replayable}, because the nodes agree on its values only at the seal.
+     */
     @Nullable
     Copy loadCopy(InputStream in) {
+        ProbeScope scope = new ProbeScope();
+        ReplayScope outer = ReplayScope.swap(scope);
         try {
             Baseline.Copy[] loaded = new Baseline.Copy[1];
             List<String> losses =
                     release.code().adopt(() -> loaded[0] = release.code().loadBaseline(in), null);
-            return new Copy(loaded[0], losses);
+            return scope.wasUsed() ? null : new Copy(loaded[0], losses);
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;
+        } finally {
+            ReplayScope.swap(outer);
         }
     }
 

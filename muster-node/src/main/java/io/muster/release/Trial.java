@@ -40,12 +40,8 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
             return failure;
         }
         String names = String.join(", ", losses);
-        String remedy = losses.stream()
-                .map(Losses::beanOf)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .map(bean -> "Keep the bean, annotate its new class with @Replicated(\"" + bean + "\")")
-                .orElse("Keep it in the code, name it in @Formerly or @Dropped");
+        String remedy = Objects.requireNonNullElse(
+                Losses.remedy(losses), "Keep it in the code, name it in @Formerly or @Dropped");
         return LOSS + (names.length() <= NAMES_CHARS_MAX ? names : names.substring(0, NAMES_CHARS_MAX) + "..") + ". "
                 + remedy + ", or run 'muster release accept-loss'";
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.BackupException;
+import io.muster.Dropped;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.cdi.release.Builds.Failing;
@@ -118,8 +119,18 @@ class BackupCheckTest {
     @Test
     void valuesWithoutAPlaceFailUnlessTheyAreDropped() {
         assertProblems(check(released, Forgetful.Bank.class), ".*would lose .*profiles.*@Dropped");
-        assertProblems(check(released, Tidied.Bank.class));
+        assertProblems(check(released, WithoutProfiles.class));
     }
+
+    @Test
+    void aBuildThatSkipsAMigrationAndDropsItsInputFails() {
+        assertProblems(
+                check(released, Tidied.Bank.class), ".*would lose Bank.profiles before @Migrate.*First deploy.*");
+    }
+
+    @Replicated("Bank")
+    @Dropped("profiles")
+    public static class WithoutProfiles extends Forgetful.Bank {}
 
     @Test
     void aMissingBeanOrGroupFails() {

@@ -1,19 +1,24 @@
 package io.muster.cdi.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Replayable;
 import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Warnings;
 import io.muster.cdi.Write;
+import io.muster.platform.ProbeScope;
 import io.muster.testing.Sim;
 import jakarta.annotation.PostConstruct;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +106,51 @@ class FirstStateTest {
             cluster.startAll(Keys.class);
             cluster.await(1, () -> !warnings.with("MUSTER-1128 Keys.keys").isEmpty());
             assertTrue(warnings.with("MUSTER-1128").getFirst().contains("muster.release=auto"));
+        }
+    }
+
+    public record Row(String text) {}
+
+    public record TokenRow(String text, long token) {
+        public TokenRow {
+            token = token == 0 ? Replayable.random().nextLong() : token;
+        }
+    }
+
+    @Replicated("Rows")
+    public static class Rows {
+        final Map<Integer, Row> rows = new TreeMap<>();
+
+        @Write
+        public void fill() {
+            for (int i = 0; i < 5_000; i++) {
+                rows.put(i, new Row("x".repeat(100)));
+            }
+        }
+    }
+
+    @Replicated("Rows")
+    public static class TokenRows {
+        final Map<Integer, TokenRow> rows = new TreeMap<>();
+
+        public long token() {
+            return rows.get(0).token();
+        }
+    }
+
+    @Test
+    void aNewComponentInALargeMapDrawsFromTheSwitch(@TempDir Path directory) {
+        try (BeanCluster cluster = new BeanCluster(directory, 3)) {
+            cluster.useSmallSegments();
+            cluster.startAll(Rows.class);
+            cluster.on(1, Rows.class).fill();
+
+            cluster.deploy(1, TokenRows.class);
+            cluster.deploy(2, TokenRows.class);
+
+            long token = cluster.on(2, TokenRows.class).token();
+            assertEquals(token, cluster.on(1, TokenRows.class).token());
+            assertNotEquals(new ProbeScope().run(() -> new TokenRow("", 0)).token(), token);
         }
     }
 

@@ -41,6 +41,7 @@ public final class Unpacker {
     private boolean exact;
     private boolean watchesOrder;
     private boolean reordered;
+    private boolean shrunk;
     private @Nullable Object attachment;
     private @Nullable Object extensions;
 
@@ -115,6 +116,18 @@ public final class Unpacker {
     /** Returns whether a decoded sorted collection has another order than the encoded one. */
     public boolean reordered() {
         return reordered;
+    }
+
+    /** Records a loss if a decoded container holds fewer elements than were stored. */
+    public void noteSize(long stored, long held) {
+        shrunk |= held < stored;
+    }
+
+    /** Returns whether a container has lost elements since the last call. */
+    public boolean takeShrunk() {
+        boolean found = shrunk;
+        shrunk = false;
+        return found;
     }
 
     /** Returns whether collections may be tagged with their concrete class. */

@@ -147,6 +147,7 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
         if (read != null && !SortOrders.sameSequence(read, target)) {
             in.noteReordered();
         }
+        in.noteSize(count, target.size());
         in.end();
         return target;
     }

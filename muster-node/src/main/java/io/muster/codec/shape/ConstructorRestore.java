@@ -1,5 +1,6 @@
 package io.muster.codec.shape;
 
+import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Containers;
 import io.muster.codec.type.HashTables;
 import io.muster.codec.type.MemberAccess;
@@ -59,6 +60,47 @@ final class ConstructorRestore {
             }
         }
         return made;
+    }
+
+    /** Counts the elements of each member before the constructor can remove any. Returns null if there are none. */
+    long @Nullable [] sizes(@Nullable Object[] values) {
+        long[] sizes = null;
+        for (int i = 0; i < values.length; i++) {
+            long size = size(members.member(i).shape(), values[i]);
+            if (size > 0) {
+                sizes = sizes == null ? new long[values.length] : sizes;
+                sizes[i] = size;
+            }
+        }
+        return sizes;
+    }
+
+    /** Records in the unpacker whether the constructor has removed elements. */
+    void compareSizes(Unpacker in, long @Nullable [] sizes, Object made) {
+        for (int i = 0; sizes != null && i < sizes.length; i++) {
+            Members.Member member = members.member(i);
+            // Looks at the field first, because an accessor may make a copy.
+            MemberAccess.Getter field = member.field();
+            if (sizes[i] > 0 && (field == null || size(member.shape(), field.get(made)) < sizes[i])) {
+                in.noteSize(sizes[i], size(member.shape(), member.getter().get(made)));
+            }
+        }
+    }
+
+    /** Counts the elements of a container, and of the containers directly nested in it. */
+    private static long size(Shape<?> shape, @Nullable Object value) {
+        if (shape instanceof MapShape of && value instanceof Map<?, ?> map) {
+            return sizeOfAll(of.inner(), map.values());
+        }
+        return shape instanceof CollectionShape of && value instanceof Collection<?> all
+                ? sizeOfAll(of.inner(), all)
+                : 0;
+    }
+
+    private static long sizeOfAll(Shape<?> inner, Collection<?> all) {
+        return Shape.isContainer(inner)
+                ? all.stream().mapToLong(each -> 1 + size(inner, each)).sum()
+                : all.size();
     }
 
     static boolean all(boolean[] stored) {

@@ -2,6 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Format;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Containers;
 import io.muster.codec.type.HashTables;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -74,8 +75,8 @@ final class GraphReader {
         return value;
     }
 
-    /** Reads the first occurrence of a node into a new instance. */
-    Object define(Unpacker in, Members members, Object made, @Nullable Object initial) {
+    /** Reads the first occurrence of a node into a new instance, and marks its members in {@code stored}. */
+    Object define(Unpacker in, Members members, Object made, @Nullable Object initial, boolean @Nullable [] stored) {
         Node node = existing != null && existing.getClass() == made.getClass()
                 ? new Node(existing, members, initial, overwrites)
                 : new Node(made, members, initial, true);
@@ -84,7 +85,10 @@ final class GraphReader {
         if (nodes.put(in.integer(), node) != null) {
             throw in.malformed("two objects have one id");
         }
-        @Nullable Object[] values = members.read(in, initial);
+        @Nullable Object[] values = members.read(in, initial, stored);
+        for (int i = 0; stored != null && i < stored.length; i++) {
+            stored[i] |= members.isLink(i);
+        }
         return node.assigns ? members.set(node.value, values) : node.value;
     }
 
@@ -131,6 +135,7 @@ final class GraphReader {
             if (!intact && !ContainerForms.replaceContent(table.container, table.content, table.capacity)) {
                 throw in.malformed("a collection in a cycle cannot be filled");
             }
+            in.noteSize(keys.size(), Containers.size(table.container));
         }
     }
 

@@ -163,6 +163,7 @@ public record MapShape(
         if (read != null && !SortOrders.sameSequence(read, target.keySet())) {
             in.noteReordered();
         }
+        in.noteSize(count, target.size());
         in.end();
         return target;
     }

@@ -25,6 +25,7 @@ public final class ObjectShape implements Shape<Object> {
 
     private final Class<?> type;
     private final Subclasses subclasses;
+    private final MemberDefaults defaults;
     private Members members;
     private MemberAccess.Factory factory;
     /**
@@ -52,6 +53,7 @@ public final class ObjectShape implements Shape<Object> {
     ObjectShape(Class<?> type, Subclasses subclasses) {
         this.subclasses = subclasses;
         this.type = type;
+        defaults = new MemberDefaults(type);
         members = new Members(type.getSimpleName(), List.of(), null);
         factory = arguments -> {
             throw new IllegalStateException(type + " is not complete");
@@ -170,10 +172,14 @@ public final class ObjectShape implements Shape<Object> {
                     position, "cannot instantiate " + type.getSimpleName() + ": " + e, e, true);
         }
         GraphReader graph = GraphReader.of(in);
-        if (graph != null && in.pairIsNext() && singleton() == null) {
-            return graph.define(in, members, made, made);
+        boolean[] stored = NoteReader.of(in) == null ? null : new boolean[members.count()];
+        Object value = graph != null && in.pairIsNext() && singleton() == null
+                ? graph.define(in, members, made, made, stored)
+                : set(made, members.read(in, made, stored));
+        if (stored != null && defaults.areUnchecked(stored)) {
+            defaults.check(in, members, stored, this::make);
         }
-        return set(made, members.read(in, made));
+        return value;
     }
 
     /** Returns an instance with the decoded {@code values}, given the result of {@link #make}. */

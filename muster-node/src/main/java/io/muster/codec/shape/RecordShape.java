@@ -36,6 +36,7 @@ public final class RecordShape implements Shape<Object> {
     private final Subclasses subclasses;
     private final String name;
     private final RemovedMembers removed;
+    private final MemberDefaults defaults;
     private final BitSet added = new BitSet();
     private boolean mutable;
     private MemberAccess.@Nullable Factory blank;
@@ -57,6 +58,7 @@ public final class RecordShape implements Shape<Object> {
         this.type = type;
         name = type.getSimpleName();
         removed = new RemovedMembers(type);
+        defaults = new MemberDefaults(type);
         RecordComponent[] components = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
         for (int i = 0; i < components.length; i++) {
             added.set(i, components[i].isAnnotationPresent(Added.class));
@@ -152,12 +154,26 @@ public final class RecordShape implements Shape<Object> {
         }
         GraphReader graph = GraphReader.of(in);
         if (graph != null && blank != null && in.pairIsNext()) {
-            return graph.define(in, members, blank.make(), null);
+            return graph.define(in, members, blank.make(), null, null);
         }
         long position = in.position();
         NoteReader notes = NoteReader.of(in);
         boolean[] stored = notes == null && blank == null ? null : new boolean[members.count()];
         @Nullable Object[] values = members.read(in, null, stored);
+        if (notes == null || stored == null) {
+            return construct(position, null, values, stored);
+        }
+        long[] sizes = restore.sizes(values);
+        Object made = construct(position, notes, values, stored);
+        restore.compareSizes(in, sizes, made);
+        if (defaults.areUnchecked(stored)) {
+            defaults.check(in, members, stored, () -> construct(position, notes, values, stored));
+        }
+        return made;
+    }
+
+    private Object construct(
+            long position, @Nullable NoteReader notes, @Nullable Object[] values, boolean @Nullable [] stored) {
         try {
             // Overwrite what the constructor assigns: it may copy an argument, but the stored field may hold another
             // object.

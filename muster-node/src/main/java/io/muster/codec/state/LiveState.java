@@ -335,6 +335,9 @@ public final class LiveState {
             } else if (removed.skip(in, removedName(ids.get(i)))) {
                 lost.add(name(ids.get(i)));
             }
+            if (in.takeShrunk() && !resets) {
+                Losses.addElements(in, fields.get(place).id());
+            }
         }
         return filled;
     }

@@ -5,6 +5,7 @@ import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Losses;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import java.util.HashMap;
@@ -192,7 +193,11 @@ public final class Parts {
         }
 
         private <T> T read(String name, TypeCodec<T> codec) {
-            return Objects.requireNonNull(codec.read(in), name);
+            T value = Objects.requireNonNull(codec.read(in), name);
+            if (in.takeShrunk()) {
+                Losses.addElements(in, where + "." + name);
+            }
+            return value;
         }
     }
 }

@@ -17,6 +17,7 @@ import io.muster.codec.shape.Scalars;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Subclasses;
 import io.muster.codec.shape.SumShape;
+import io.muster.codec.type.Containers;
 import io.muster.codec.type.HashTables;
 import io.muster.codec.type.Wrappers;
 import java.util.AbstractMap;
@@ -208,7 +209,9 @@ final class Restorer implements NoteReader {
             return content;
         }
         if (!Graphs.isRead(in) || keys(shape).isPlain() || ContainerForms.isFixedForm(note.form())) {
-            return filled(in, shape, note, model, home, content);
+            Object whole = filled(in, shape, note, model, home, content);
+            in.noteSize(Containers.size(content), Containers.size(whole));
+            return whole;
         }
         Object filled;
         try {

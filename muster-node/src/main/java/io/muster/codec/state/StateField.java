@@ -10,6 +10,7 @@ import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.MapShape;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.StoredNames;
+import io.muster.codec.type.Containers;
 import io.muster.codec.type.MemberAccess;
 import io.muster.codec.type.Wrappers;
 import java.lang.reflect.Field;
@@ -116,6 +117,10 @@ public final class StateField {
                 && initial != null
                 && (value == initial || (note == null ? codec.move(value, initial) : refills(initial, value, note)));
         Object restored = moved ? initial : value;
+        // An unmodifiable container is a constant or a view, so the code decides its content.
+        if (restored != null && Containers.isModifiable(restored) && !ContainerForms.isView(restored)) {
+            in.noteSize(Containers.size(value), Containers.size(restored));
+        }
         if (!isFinal() || restored != getter.get(instance)) {
             MemberAccess.setter(field).set(instance, restored);
         }

@@ -231,6 +231,11 @@ public final class Containers {
         return NO_ORDER.get(container.getClass());
     }
 
+    /** Returns the size of a collection or map, and 0 for any other value. */
+    public static int size(@Nullable Object value) {
+        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> all ? all.size() : 0;
+    }
+
     /** Returns false for the containers of the JDK that cannot be cleared. */
     public static boolean isModifiable(Object container) {
         return MODIFIABLE.get(container.getClass());

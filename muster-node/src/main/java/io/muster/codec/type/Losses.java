@@ -16,6 +16,10 @@ public final class Losses implements AutoCloseable {
 
     private static final int NAMES_MAX = 64;
     private static final String OF_BEAN = " of a deleted bean";
+    private static final String ELEMENTS = "elements of ";
+    private static final String BEFORE = " before @Migrate(";
+    private static final String KEEP_ELEMENTS =
+            "Restore the comparator, equals, constructor or size limit that kept all elements";
     private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
 
     /** The encodings of nil, false, 0, an empty string, array, map and byte string, and both kinds of 0.0. */
@@ -36,6 +40,8 @@ public final class Losses implements AutoCloseable {
     private boolean inspectsJson;
     // The lost members. The set is allocated on the first loss, because almost every command has none.
     private Set<String> names = Set.of();
+    // The members that had a value, and that @Dropped names.
+    private Set<String> dropped = Set.of();
     private boolean warns;
 
     private Losses(boolean acceptsRenames) {
@@ -100,9 +106,52 @@ public final class Losses implements AutoCloseable {
         return field + OF_BEAN;
     }
 
-    /** Returns the name of the deleted bean that a loss belongs to, or null if its class still exists. */
-    public static @Nullable String beanOf(String loss) {
-        return loss.endsWith(OF_BEAN) ? loss.substring(0, loss.lastIndexOf('.')) : null;
+    /** Returns whether the current thread loads the state of another release; see {@link #tolerate}. */
+    public static boolean areTolerated() {
+        Losses losses = CURRENT.get();
+        return losses != null && losses.acceptsRenames;
+    }
+
+    /**
+     * Records that a container in a field of a state holds fewer elements than were stored.
+     *
+     * @throws RuntimeException unless the caller of {@link #tolerate} judges the loss
+     */
+    public static void addElements(Unpacker in, String field) {
+        if (!areTolerated()) {
+            throw in.malformed("this build would lose " + ELEMENTS + field + ". " + KEEP_ELEMENTS);
+        }
+        add(ELEMENTS + field);
+    }
+
+    void addDropped(String member) {
+        if (dropped.size() < NAMES_MAX) {
+            dropped = dropped.isEmpty() ? new TreeSet<>() : dropped;
+            dropped.add(member);
+        }
+    }
+
+    /** Records the values that were dropped on purpose as lost, because a migration may have needed them. */
+    public static void addDroppedBefore(int migration, String bean) {
+        Losses losses = CURRENT.get();
+        if (losses != null) {
+            losses.dropped.forEach(member -> add(member + BEFORE + migration + ") of " + bean));
+        }
+    }
+
+    /** Returns the remedy for the first loss that is not a plain removed member, or null if all are. */
+    public static @Nullable String remedy(List<String> losses) {
+        for (String loss : losses) {
+            if (loss.endsWith(OF_BEAN)) {
+                return "Keep the bean, annotate its new class with @Replicated(\""
+                        + loss.substring(0, loss.lastIndexOf('.')) + "\")";
+            } else if (loss.startsWith(ELEMENTS)) {
+                return KEEP_ELEMENTS;
+            } else if (loss.contains(BEFORE)) {
+                return "First deploy a build that has both the field and the migration";
+            }
+        }
+        return null;
     }
 
     /** Skips the next value, and records {@code member} on the current thread unless the value is empty. */

@@ -65,8 +65,11 @@ public final class RemovedMembers {
         }
         in.skip();
         boolean lost = !dropped.contains(name);
-        if (lost && Losses.current() != null) {
+        Losses losses = Losses.current();
+        if (lost && losses != null) {
             Losses.add(owner + "." + printable(name));
+        } else if (losses != null && losses.acceptsRenames()) {
+            losses.addDropped(owner + "." + name);
         }
         return lost;
     }

@@ -50,13 +50,14 @@ public record SnapshotTrial(@Nullable String problem, boolean unprotected) {
         Trial trial = Objects.requireNonNull(state.releases().trial());
         boolean unprotected = state.releases().ledger().active() == 0;
         if (!trial.losses().isEmpty()) {
-            boolean ofBean = trial.losses().stream().anyMatch(loss -> Losses.beanOf(loss) != null);
+
             return new SnapshotTrial(
                     Trial.LOSS
                             + String.join(", ", trial.losses())
-                            + (ofBean
-                                    ? ". Keep the bean, or give its name to the new class in @Replicated"
-                                    : ". Keep it in the code, or name it in @Formerly or @Dropped"),
+                            + ". "
+                            + Objects.requireNonNullElse(
+                                    Losses.remedy(trial.losses()),
+                                    "Keep it in the code, or name it in @Formerly or @Dropped"),
                     unprotected);
         }
         if (unprotected) {

@@ -151,7 +151,9 @@ final class BeanGroupState {
             state.read(in);
         }
         in.finish();
-        if (!adopting) {
+        if (adopting) {
+            migrations.reportDroppedInput();
+        } else {
             states.values().forEach(state -> state.checkNotMoved(states.values()));
         }
     }

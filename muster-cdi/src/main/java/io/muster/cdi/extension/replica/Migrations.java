@@ -55,16 +55,30 @@ final class Migrations {
     }
 
     /**
-     * Runs the migrations that have not been applied to the loaded state. Applied migrations that this build lacks are
-     * reported to {@link Losses} and forgotten, so that a later build runs them again.
+     * Reports the dropped values of the loaded state to {@link Losses} if a migration is due. An earlier build may have
+     * converted them in a migration that this build has shortened or removed, and nothing in this build shows that.
      */
-    void run(ApplyContext context) {
-        List<Step> due = beans.stream()
+    void reportDroppedInput() {
+        due().stream()
+                .findFirst()
+                .ifPresent(step -> Losses.addDroppedBefore(step.migration.number(), step.bean.name()));
+    }
+
+    private List<Step> due() {
+        return beans.stream()
                 .flatMap(bean -> bean.migrations().stream()
                         .filter(migration -> migration.number() > highest.getOrDefault(bean.name(), 0))
                         .map(migration -> new Step(bean, migration)))
                 .sorted(Comparator.comparingInt(step -> step.migration.number()))
                 .toList();
+    }
+
+    /**
+     * Runs the migrations that have not been applied to the loaded state. Applied migrations that this build lacks are
+     * reported to {@link Losses} and forgotten, so that a later build runs them again.
+     */
+    void run(ApplyContext context) {
+        List<Step> due = due();
         SortedMap<String, Integer> stored = new TreeMap<>(highest);
         highest.clear();
         for (ReplicatedBean<?> bean : beans) {
