@@ -111,11 +111,17 @@ class CommonOptions {
         try {
             return token != null
                     ? token
-                    : tokenFile != null
-                            ? TextFiles.decode(Files.readAllBytes(tokenFile))
-                            : environment.getOrDefault("MUSTER_TOKEN", "");
+                    : tokenFile != null ? readText(tokenFile) : environment.getOrDefault("MUSTER_TOKEN", "");
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read the token: " + describe(e), e);
+        }
+    }
+
+    static String readText(Path file) throws IOException {
+        try {
+            return TextFiles.decode(Files.readAllBytes(file));
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
         }
     }
 

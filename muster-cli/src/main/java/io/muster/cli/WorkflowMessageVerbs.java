@@ -1,10 +1,8 @@
 package io.muster.cli;
 
 import io.muster.json.Json;
-import io.muster.platform.TextFiles;
 import io.muster.service.management.WorkflowOperations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,9 +65,7 @@ class WorkflowMessageVerbs {
     /** Returns the JSON that an argument has, or that the file of {@code @FILE} has. */
     static String json(String argument) {
         try {
-            String text = argument.startsWith("@")
-                    ? TextFiles.decode(Files.readAllBytes(Path.of(argument.substring(1))))
-                    : argument;
+            String text = argument.startsWith("@") ? CommonOptions.readText(Path.of(argument.substring(1))) : argument;
             Json.parseExactly(text);
             return text;
         } catch (IOException e) {

@@ -94,7 +94,7 @@ final class ReloadedFile<T> {
             if (bytes.length > BYTES_MAX) {
                 throw new JwtException(key + ": " + path + " is larger than 1 MiB: check the path");
             }
-            String text = TextFiles.decode(bytes).strip();
+            String text = TextFiles.decodeList(bytes).strip();
             return previous != null && previous.text().equals(text)
                     ? previous
                     : new Content<>(text, parser.parse(text));

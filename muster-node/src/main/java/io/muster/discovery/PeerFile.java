@@ -33,7 +33,12 @@ final class PeerFile {
         }
         List<PeerAddress> all = new ArrayList<>();
         int number = 0;
-        String text = TextFiles.decode(bytes);
+        String text;
+        try {
+            text = TextFiles.decodeList(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
         for (String line : text.split("\\R", -1)) {
             number++;
             for (String word : line.replaceFirst("#.*", "").split(",", -1)) {

@@ -27,7 +27,7 @@ final class KeyFiles {
     private KeyFiles() {}
 
     private static String text(CredentialFile file) {
-        return TextFiles.decode(file.content());
+        return TextFiles.decodeCredentials(file.content());
     }
 
     static boolean isPem(CredentialFile file) {

@@ -64,7 +64,7 @@ final class SharedSecret extends Credentials {
 
     /** Reads a file with one secret per line. */
     static SharedSecret read(CredentialFile file) throws GeneralSecurityException {
-        List<String> secrets = TextFiles.decode(file.content())
+        List<String> secrets = TextFiles.decodeCredentials(file.content())
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())

@@ -44,7 +44,7 @@ public final class BackupKeys {
             throw refused("does not exist: give the path of a file, not its content");
         }
         try (InputStream in = Files.newInputStream(file)) {
-            List<String> lines = TextFiles.decode(in.readNBytes(FILE_BYTES_MAX))
+            List<String> lines = TextFiles.decodeList(in.readNBytes(FILE_BYTES_MAX))
                     .lines()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty() && !line.startsWith("#"))
@@ -54,6 +54,8 @@ public final class BackupKeys {
                         + " create one with 'openssl rand -hex 32'");
             }
             return new BackupKeys(lines);
+        } catch (IllegalArgumentException e) {
+            throw refused(file + " needs a key of at least 32 ASCII characters on each line, but " + e.getMessage());
         } catch (IOException e) {
             throw refused("cannot be read (" + e + "): check its permissions");
         }

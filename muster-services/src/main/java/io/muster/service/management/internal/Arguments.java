@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.MusterConfig;
 import io.muster.json.Json;
+import io.muster.platform.TextFiles;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Declaration;
 import io.muster.service.workflow.StartOptions;
@@ -48,10 +49,7 @@ final class Arguments {
         for (String pair : request.query().split("&", -1)) {
             if (!pair.isEmpty()) {
                 String[] parts = pair.split("=", 2);
-                put(
-                        route,
-                        URLDecoder.decode(parts[0], StandardCharsets.UTF_8),
-                        parts.length == 1 ? "" : URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+                put(route, unescape(parts[0]), parts.length == 1 ? "" : unescape(parts[1]));
             }
         }
         body(route.takes("value") || route.takes("input") ? VALUES_MAX : BODY_MAX)
@@ -61,6 +59,17 @@ final class Arguments {
                 throw new Rejection(400, "the parameter '" + name + "' is missing: add it to the query");
             }
         }
+    }
+
+    private static String unescape(String escaped) {
+        // The decoder writes U+FFFD for invalid bytes, so that character counts only where the caller has escaped it.
+        if (URLDecoder.decode(escaped.replaceAll("(?i)%EF%BF%BD", "?"), StandardCharsets.UTF_8)
+                        .indexOf(0xFFFD)
+                >= 0) {
+            throw new Rejection(
+                    400, "'" + Names.shown(escaped, 40) + "' has an unknown encoding: escape the query as UTF-8");
+        }
+        return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
     }
 
     private void putMember(Declaration route, String name, @Nullable Object value) {
@@ -88,7 +97,7 @@ final class Arguments {
             if (bytes.length > max) {
                 throw new Rejection(413, "the body has more than " + max + " bytes");
             }
-            String text = new String(bytes, StandardCharsets.UTF_8).strip();
+            String text = TextFiles.decode(bytes).strip();
             if (!text.isEmpty() && !text.startsWith("{")) {
                 throw new Rejection(400, "the body is no JSON object: send one, or put the parameters in the query");
             }

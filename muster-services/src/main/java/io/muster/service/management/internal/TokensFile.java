@@ -139,11 +139,13 @@ final class TokensFile {
 
     private List<String> lines(Content read) {
         try (InputStream in = Files.newInputStream(path)) {
-            String text = TextFiles.decode(in.readNBytes(BYTES_MAX));
+            byte[] bytes = in.readNBytes(BYTES_MAX);
             if (in.read() < 0) {
-                return text.lines().toList();
+                return TextFiles.decodeList(bytes).lines().toList();
             }
             report(read, path + " is larger than 1 MiB: remove expired tokens and revocations");
+        } catch (IllegalArgumentException e) {
+            report(read, path + ": " + e.getMessage());
         } catch (IOException e) {
             // Do not log the path: it may be a token that was configured in place of its file.
             report(read, "cannot read the file (" + e.getClass().getSimpleName() + "): check its path and permissions");
