@@ -10,6 +10,7 @@ import io.muster.json.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +26,17 @@ final class BeanExports {
     static final Duration STALL = Duration.ofMinutes(1);
 
     private final Host host;
+    private final @Nullable Path directory;
     private final AtomicReference<@Nullable Download> current = new AtomicReference<>();
 
-    BeanExports(Host host) {
+    BeanExports(Host host, @Nullable Path directory) {
+        this.directory = directory;
         this.host = host;
     }
 
     /** Captures a bean, which must not change meanwhile, and returns the response that streams it. */
     ApiResponse capture(StateObject bean, String group, long index, long deadline) {
-        Download download = new Download(new ExportSpool(() -> host.nanoTime() - deadline > 0), deadline);
+        Download download = new Download(new ExportSpool(directory, () -> host.nanoTime() - deadline > 0), deadline);
         Download other = current.get();
         if ((other != null && host.nanoTime() - other.activeAt < STALL.toNanos())
                 || !current.compareAndSet(other, download)) {
@@ -52,7 +55,7 @@ final class BeanExports {
             return ApiResponse.of(200, "application/json", out -> download.send(head, fields, out))
                     .with("Content-Disposition", "attachment; filename=\"export.json\"");
         } catch (IOException e) {
-            throw failed(bean, e + ". Allow more time, or make space in java.io.tmpdir");
+            throw failed(bean, e + ". Allow more time, or make space in the data directory");
         } catch (NotEncodableException e) {
             throw failed(bean, String.valueOf(e.getMessage()));
         } finally {

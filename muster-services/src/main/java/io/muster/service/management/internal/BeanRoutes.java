@@ -34,7 +34,7 @@ public final class BeanRoutes {
 
     BeanRoutes(MusterNode node) {
         this.node = node;
-        this.exports = new BeanExports(node.host());
+        this.exports = new BeanExports(node.host(), node.config().storage().dataDirectory());
     }
 
     List<Route> routes() {

@@ -14,10 +14,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class BeanExportsTest {
     static final class Notes {
@@ -28,8 +31,24 @@ class BeanExportsTest {
     private final Notes notes = new Notes();
     private final StateObject bean =
             new StateObject("Notes", ObjectState.find(new Codecs(), Notes.class, field -> true, ""), notes);
-    private final BeanExports exports = new BeanExports((Host) Proxy.newProxyInstance(
-            Host.class.getClassLoader(), new Class<?>[] {Host.class}, (host, nanoTime, none) -> now));
+    private final Path directory;
+    private final BeanExports exports;
+
+    BeanExportsTest(@TempDir Path directory) {
+        this.directory = directory;
+        exports = new BeanExports(
+                (Host) Proxy.newProxyInstance(
+                        Host.class.getClassLoader(), new Class<?>[] {Host.class}, (host, nanoTime, none) -> now),
+                directory);
+    }
+
+    @Test
+    void theFileIsInTheDataDirectory() throws IOException {
+        notes.lines.add("x".repeat(2 * ExportSpool.MEMORY_BYTES));
+        Files.delete(directory);
+        String message = assertThrows(RuntimeException.class, this::capture).getMessage();
+        assertTrue(message.contains(directory.toString()), message);
+    }
 
     private ApiResponse capture() {
         return exports.capture(bean, "default", 7, now + 1);
