@@ -101,7 +101,7 @@ public final class Services implements AutoCloseable {
     private Services(MusterConfig config, Collection<Service> services) {
         this.config = config;
         this.database = new Database(config);
-        this.sql = new JdbcSteps(config.node().clusterName(), database);
+        this.sql = new JdbcSteps(ServiceKeys.externalName(config), database);
         this.closedWorkflows = new ClosedStore(config);
         contexts.useTransactions(database::inTransaction);
         for (Service service : services) {

@@ -58,7 +58,7 @@ final class Server {
         MusterConfig config = node.config();
         target = config.get(ServiceKeys.TEMPORAL_TARGET).orElseThrow();
         namespace = config.get(TemporalKeys.NAMESPACE);
-        taskQueue = config.get(TemporalKeys.TASK_QUEUE).orElse(config.node().clusterName());
+        taskQueue = config.get(TemporalKeys.TASK_QUEUE).orElse(ServiceKeys.externalName(config));
         timeout = config.calls().writeTimeout();
         WorkflowServiceStubsOptions.Builder options =
                 WorkflowServiceStubsOptions.newBuilder().setTarget(target);

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
+import org.jspecify.annotations.Nullable;
 
 /** The values of unset keys in a test and in Quarkus's development mode, so that neither needs any configuration. */
 public final class LaunchDefaults {
@@ -25,11 +26,30 @@ public final class LaunchDefaults {
     public static Map<String, String> current(Config config) {
         List<String> names = new ArrayList<>();
         config.getPropertyNames().forEach(names::add);
-        return of(
+        boolean test = TestRunners.active();
+        Map<String, String> defaults = of(
                 TestRunners.quarkusMode(),
-                TestRunners.active(),
+                test,
                 names,
                 Objects.toString(config.getConfigValue(PRESET).getValue(), ""));
+        if (test) {
+            defaults.putAll(ofTest(
+                    names,
+                    config.getConfigValue(ClusterKeys.CLUSTER_NAME.name()).getValue()));
+        }
+        return defaults;
+    }
+
+    /** A test node with the name of the development node would fence off its SQL steps, and relay its outbox. */
+    static Map<String, String> ofTest(Collection<String> names, @Nullable String cluster) {
+        return names.stream().anyMatch(TOPOLOGY.asMatchPredicate())
+                ? Map.of()
+                : Map.of(
+                        "muster.cluster.external-name",
+                        (cluster == null || cluster.isBlank()
+                                        ? "muster"
+                                        : cluster.replaceAll("\\s#.*|[\"']", "").strip())
+                                + "-test");
     }
 
     static Map<String, String> of(String quarkusMode, boolean test, Collection<String> names, String preset) {

@@ -8,6 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class LaunchDefaultsTest {
     @Test
+    void aSingleTestNodeOwnsOtherRowsThanTheDevelopmentNode() {
+        assertEquals(Map.of("muster.cluster.external-name", "muster-test"), LaunchDefaults.ofTest(List.of(), null));
+        assertEquals(
+                Map.of("muster.cluster.external-name", "shop-test"), LaunchDefaults.ofTest(List.of(), "'shop' # ours"));
+        assertEquals(Map.of(), LaunchDefaults.ofTest(List.of("muster.peers"), "shop"));
+    }
+
+    @Test
     void productionHasNone() {
         assertEquals(Map.of(), LaunchDefaults.of("NORMAL", false, List.of(), ""));
         assertEquals(Map.of(), LaunchDefaults.of("", false, List.of(), "development"));

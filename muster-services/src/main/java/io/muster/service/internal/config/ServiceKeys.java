@@ -1,5 +1,6 @@
 package io.muster.service.internal.config;
 
+import io.muster.MusterConfig;
 import io.muster.config.ConfigValues;
 import io.muster.config.KeyDeclarations;
 import io.muster.config.ModuleKeys;
@@ -18,6 +19,12 @@ public final class ServiceKeys implements ModuleKeys {
             .byDefault("15s")
             .describe("Time that running activities, entity calls, singletons, scheduled runs and consumers get to"
                     + " finish at a graceful shutdown. `muster.shutdown.timeout` starts afterwards.");
+
+    public static final ConfigKey<Optional<String>> EXTERNAL_NAME = KEYS.text("muster.cluster.external-name")
+            .optional("`muster.cluster.name`")
+            .describe(
+                    "Name under which the cluster owns its rows in a database and its task queue in Temporal. A single"
+                            + " node under a test runner adds `-test` to the default.");
 
     public static final ConfigKey<Duration> PROBLEMS_STUCK_AFTER = KEYS.duration(
                     "muster.problems.stuck-after", "1s", "30d")
@@ -212,6 +219,11 @@ public final class ServiceKeys implements ModuleKeys {
     public static final ConfigKey<Boolean> SQL_CREATE_TABLES = KEYS.flag("muster.sql.create-tables")
             .byDefault("true")
             .describe("Whether Muster creates its missing tables and indexes in the application's database.");
+
+    /** Returns the name by which a database or Temporal tells this cluster from others. */
+    public static String externalName(MusterConfig config) {
+        return config.get(EXTERNAL_NAME).orElse(config.node().clusterName());
+    }
 
     @Override
     public List<ConfigKey<?>> keys() {

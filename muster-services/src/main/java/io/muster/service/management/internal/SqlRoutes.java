@@ -3,6 +3,7 @@ package io.muster.service.management.internal;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.sql.AheadList;
 import io.muster.service.internal.sql.Database;
@@ -34,7 +35,7 @@ record SqlRoutes(Services services) {
         }
         return new AheadList(
                 source,
-                services.node().config().node().clusterName(),
+                ServiceKeys.externalName(services.node().config()),
                 services.node().host());
     }
 

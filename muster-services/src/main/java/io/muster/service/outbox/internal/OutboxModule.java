@@ -7,6 +7,7 @@ import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.Problem;
@@ -87,7 +88,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
     public void start(MusterNode node) {
         Host host = node.host();
         Connections connections = new Connections(database, host);
-        String cluster = node.config().node().clusterName();
+        String cluster = ServiceKeys.externalName(node.config());
         OutboxTable table = new OutboxTable(connections, cluster, host);
         KeyReleases releases = new KeyReleases(node, clients, shards);
         Driver releaser = Driver.forUserCode(host, "muster-outbox-keys");
