@@ -78,10 +78,12 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new QueueVerbs(cli))
                 .addSubcommand(new StoredScheduleVerbs(cli))
                 .addSubcommand(new EntityVerbs(cli))
+                .addSubcommand(new TopicVerbs(cli))
                 .addSubcommand(new OutboxVerbs(cli))
                 .addSubcommand(new SqlAheadVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
         DeclaredVerb.addAll(cli, line);
+        VerbGroups.install(line.getCommandSpec().usageMessage());
         line.getCommandSpec()
                 .version("muster "
                         + Objects.requireNonNullElse(

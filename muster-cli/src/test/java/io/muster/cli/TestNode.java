@@ -47,6 +47,9 @@ final class TestNode implements AutoCloseable {
     /** A setting of the tests that adds the outbox. */
     static final String OUTBOX = "test.outbox";
 
+    /** A setting of the tests that adds topics. */
+    static final String TOPICS = "test.topics";
+
     static final AtomicInteger REPORTS = new AtomicInteger();
     static final AtomicBoolean MAIL_WORKS = new AtomicBoolean();
     static final List<String> SENT = new CopyOnWriteArrayList<>();
@@ -117,10 +120,11 @@ final class TestNode implements AutoCloseable {
                 "muster.management.monitor-token", MONITOR));
         all.putAll(own);
         boolean outbox = all.remove(OUTBOX) != null;
+        boolean topics = all.remove(TOPICS) != null;
         MusterNode.Builder builder = MusterNode.builder().group("default", machine == null ? sum : machine);
         all.forEach(builder::property);
-        services = outbox
-                ? Services.start(builder, Service.ENTITIES, Service.WORKFLOWS, Service.OUTBOX)
+        services = outbox || topics
+                ? Services.start(builder, Service.ENTITIES, Service.WORKFLOWS, outbox ? Service.OUTBOX : Service.TOPICS)
                 : Services.start(builder, Service.LOCKS, Service.ENTITIES, Service.WORKFLOWS);
         ManagementApi api = new ManagementApi(
                 services, key -> Optional.ofNullable(all.get(key)).map(value -> new Setting(key, value, "test")));

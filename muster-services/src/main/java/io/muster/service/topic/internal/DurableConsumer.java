@@ -201,7 +201,10 @@ final class DurableConsumer<T> {
         private static final long serialVersionUID = 1L;
 
         HandlerFailure(long offset, Throwable cause) {
-            super("the message at offset " + offset + " failed. Fix the handler, or seek past it", cause);
+            super(
+                    "the message at offset " + offset
+                            + " failed. Fix the handler, or seek past it with 'muster topics skip'",
+                    cause);
         }
     }
 }
