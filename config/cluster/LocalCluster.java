@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * it from its source:
  *
  * <pre>
- * java LocalCluster.java [cluster.properties] start | stop    three nodes in the background
+ * java LocalCluster.java [cluster.properties] start | stop    three nodes in the background, or those that were killed
  * java LocalCluster.java [cluster.properties] [1-9]           nodes that run until Ctrl-C; three by default
  * java LocalCluster.java [cluster.properties] client          a client of the running cluster, until Ctrl-C
  * </pre>
@@ -119,7 +119,8 @@ public final class LocalCluster {
 
     private void startInBackground() throws IOException, InterruptedException {
         try {
-            startMembers(3);
+            boolean partly = !running().isEmpty();
+            startMembers(partly ? members().size() : 3);
         } catch (IllegalStateException | IOException e) {
             stop(List.copyOf(started.keySet()));
             throw e;
@@ -131,9 +132,7 @@ public final class LocalCluster {
     }
 
     private void runInForeground(int nodes) throws IOException, InterruptedException {
-        for (int i : members()) {
-            require(!isRunning("n" + i), "node n" + i + " is running already: stop it, then try again");
-        }
+        require(running().isEmpty(), "the cluster is running already: give stop, or start for its stopped nodes");
         stopAtExit("Stopped. The data is kept in " + data + "; the next start reuses it.");
         startMembers(nodes);
         System.out.println("Ready:");
@@ -144,7 +143,7 @@ public final class LocalCluster {
         System.out.println("Leader: " + shown);
         printHints();
         System.out.println("\nPress Ctrl-C to stop.");
-        while (started.values().stream().anyMatch(Process::isAlive)) {
+        while (!running().isEmpty()) {
             Thread.sleep(1000);
             String now = leader();
             if (!now.equals(shown)) {
@@ -285,7 +284,9 @@ public final class LocalCluster {
         Files.deleteIfExists(data.resolve(name + ".stop"));
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
+                // The default limits of the shards need this much. A node takes only what it uses.
+                "-Xms64m",
+                "-Xmx1g",
                 "-XX:+UseSerialGC",
                 // The optimizing compiler takes a third of the processor time of a start, and the nodes share the
                 // cores.
@@ -364,12 +365,24 @@ public final class LocalCluster {
         }
     }
 
-    private boolean isRunning(String name) throws IOException {
+    private List<String> running() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (int i : members()) {
+            if (isRunning("n" + i)) {
+                names.add("n" + i);
+            }
+        }
+        return names;
+    }
+
+    private synchronized boolean isRunning(String name) throws IOException {
         Process own = started.get(name);
         Path file = data.resolve(name + ".lock");
-        if (own != null || !Files.exists(file)) {
-            return own != null && own.isAlive();
+        boolean alive = own != null && own.isAlive();
+        if (alive || !Files.exists(file)) {
+            return alive;
         }
+        // Another launcher may have started the node again.
         try (FileChannel lock = FileChannel.open(file, StandardOpenOption.WRITE)) {
             return lock.tryLock() == null;
         }
@@ -405,10 +418,21 @@ public final class LocalCluster {
 
     /** Prints the dashboard's link, and the file of commands to try with its placeholders filled in. */
     private void printHints() throws IOException {
-        System.out.println("\nDashboard: " + url(httpBase + 1) + "/muster/ui#token=" + token() + "\n");
+        // The hints kill the leader, so the link and the commands use the other nodes.
+        String leader = leader();
+        List<Integer> others = new ArrayList<>(members());
+        int victim = leader.matches("n[1-9]") ? Integer.parseInt(leader.substring(1)) : others.getLast();
+        if (others.size() > 1) {
+            others.remove(Integer.valueOf(victim));
+        }
+        String first = url(httpBase + others.getFirst());
+        System.out.println("\nDashboard: " + first + "/muster/ui#token=" + token() + "\n");
         String text = Files.readString(project.resolve(setting("hints")))
-                .replace("{first}", url(httpBase + 1))
-                .replace("{last}", url(httpBase + members().size()));
+                .replace("{first}", first)
+                .replace("{last}", url(httpBase + others.getLast()))
+                .replace("{all}", members().stream().map(i -> url(httpBase + i)).collect(Collectors.joining(",")))
+                .replace("{leader}", "n" + victim)
+                .replace("{kill}", (WINDOWS ? "taskkill /f /pid " : "kill -9 ") + pid("n" + victim));
         // A path is quoted if it has a space, so that the command can be pasted.
         System.out.print(Pattern.compile("\\{file ([^ }]+)(?: or ([^ }]+))?}")
                 .matcher(text)

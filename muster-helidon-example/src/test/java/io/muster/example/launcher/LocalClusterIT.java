@@ -7,6 +7,9 @@ import io.muster.testing.process.Answer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +37,20 @@ class LocalClusterIT {
             }
             client.await("Stopped.");
             assertTrue(launcher.run("2").end(1).contains("is running already"));
+
+            Matcher kill = Pattern.compile("(?s)kill the leader n(\\d).*?kill -9 (\\d+)")
+                    .matcher(printed);
+            assertTrue(kill.find(), printed);
+            ProcessHandle leader =
+                    ProcessHandle.of(Long.parseLong(kill.group(2))).orElseThrow();
+            leader.destroyForcibly();
+            leader.onExit().get(1, TimeUnit.MINUTES);
+            launcher.run("start").end(0);
+            assertEquals(
+                    "hello",
+                    launcher.http(Integer.parseInt(kill.group(1)))
+                            .get("/kv/greeting")
+                            .field("value"));
         } finally {
             cluster.process().destroy();
         }
