@@ -46,6 +46,20 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
     }
 
     @Test
+    void aFollowerThatConnectsLateIsAskedAgainAtOnce() {
+        Snapshots.take(leader.store, 1, 100, BYTES);
+        Snapshots.take(other.store, 1, 100, BYTES);
+        loses = sent -> true;
+        follower.offer(leader, 1, mark, other);
+        run(3);
+        loses = this::noted;
+        follower.snapshotWorker.tasks().offer(new SnapshotTask.Connected(other.key));
+        run(1000);
+        assertFetched(mark);
+        assertEquals(0, questionsTo(leader));
+    }
+
+    @Test
     void snapshotIsDownloadedFromAFollowerThatHasARecentEnoughOne() {
         Snapshots.take(leader.store, 1, 100, BYTES);
         Snapshots.take(other.store, 1, 100, BYTES);
