@@ -4,6 +4,7 @@ import io.muster.codes.NodeCodes;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rate-limited logging of connection events: one line per reason and peer every 30 seconds, with its code. The counters
@@ -18,6 +19,7 @@ final class LinkLog {
     private static final int REMEMBERED_MAX = 512;
 
     private final String nodeId;
+    private @Nullable Long firstEndedAt;
     /** When each message was last logged, and how often it was suppressed since. */
     private final Map<String, Written> written = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -34,9 +36,21 @@ final class LinkLog {
         this.nodeId = nodeId;
     }
 
-    /** Logs that a connection has ended or could not be established. */
+    /**
+     * Logs that a connection has ended or could not be established. Nodes do not start at the same moment, so an
+     * unreachable peer is routine for the first 30 seconds.
+     */
     void ended(String who, DisconnectReason reason, String text, long now) {
-        write(level(reason), reason.label(), reason + ", connection with " + who + ": " + text, who, now);
+        if (firstEndedAt == null) {
+            firstEndedAt = now;
+        }
+        boolean early = reason == DisconnectReason.UNREACHABLE && now - firstEndedAt < PAUSE_NANOS;
+        write(
+                early ? Level.DEBUG : level(reason),
+                reason.label(),
+                reason + ", connection with " + who + ": " + text,
+                who,
+                now);
     }
 
     /** Logs that a peer's host name could not be resolved. */

@@ -218,7 +218,7 @@ public final class MusterLifecycle {
         }
         events.open();
         LOG.log(
-                Level.INFO,
+                Level.DEBUG,
                 () -> "node " + node.id() + " started with "
                         + deployment.beans().size() + " replicated beans in groups "
                         + deployment.byGroup().keySet() + ", and "

@@ -26,6 +26,8 @@ final class EventLines {
 
     private final Set<String> ready = new HashSet<>();
     private Set<String> services = Set.of();
+    /** The declared groups that have not been ready yet. Their first election is routine. */
+    private final Set<String> starting = new HashSet<>();
 
     /**
      * Records which of the named Raft groups belong to Muster's built-in services. The routine events of these groups
@@ -35,6 +37,7 @@ final class EventLines {
      * log.
      */
     void groups(List<String> names) {
+        starting.addAll(names);
         services = names.stream()
                 .skip(1)
                 .filter(name -> name.startsWith("muster-"))
@@ -47,8 +50,11 @@ final class EventLines {
         if (UNLOGGED.contains(event.getClass())) {
             return null;
         }
+        if (event instanceof ClusterEvent.NodeReady) {
+            starting.remove(event.group());
+        }
         if (!services.contains(event.group())) {
-            return event.toString();
+            return starting.contains(event.group()) && isPartOfStart(event) ? null : line(event);
         }
         boolean allReady = ready.size() == services.size();
         return switch (event) {
@@ -64,6 +70,44 @@ final class EventLines {
             case ClusterEvent.StorageFailed failed -> failed.toString();
             case ClusterEvent.ApplyHalted halted -> halted.toString();
             case ClusterEvent.Diverged diverged -> diverged.toString();
+            default -> null;
+        };
+    }
+
+    private static boolean isPartOfStart(ClusterEvent event) {
+        return event instanceof ClusterEvent.MemberJoined
+                || event instanceof ClusterEvent.MemberSuspected
+                || event instanceof ClusterEvent.MemberUpdated
+                || event instanceof ClusterEvent.QuorumRegained
+                || event instanceof ClusterEvent.NodeBegun
+                || event instanceof ClusterEvent.LeadershipAcquired;
+    }
+
+    /** Ends the sentence with the event's name, by which listeners and searches of the log know it. */
+    private static String line(ClusterEvent event) {
+        String sentence = sentence(event);
+        return sentence == null
+                ? event.toString()
+                : sentence + " (" + event.getClass().getSimpleName() + ", term=" + event.term() + ", node="
+                        + event.node() + ")";
+    }
+
+    private static @Nullable String sentence(ClusterEvent event) {
+        String node = "node " + event.node();
+        String group = "group " + event.group();
+        return switch (event) {
+            case ClusterEvent.LeaderElected e -> node + " leads " + group;
+            case ClusterEvent.LeadershipAcquired e -> node + " has committed its first entry as the leader of " + group;
+            case ClusterEvent.LeadershipLost e -> node + " no longer leads " + group;
+            case ClusterEvent.MemberJoined e -> node + " of " + group + " is reachable";
+            case ClusterEvent.MemberSuspected e -> node + " of " + group + " does not answer";
+            case ClusterEvent.MemberLeft e -> node + " has left " + group;
+            case ClusterEvent.QuorumLost e -> node + " has lost the quorum of " + group;
+            case ClusterEvent.QuorumRegained e -> node + " has regained the quorum of " + group;
+            case ClusterEvent.NodeReady e -> node + " is ready for " + group;
+            case ClusterEvent.NodeNotReady e -> node + " is not ready for " + group + ": " + e.reason();
+            case ClusterEvent.ConfigurationChanged e ->
+                group + " has the voters " + e.voters() + " and the learners " + e.learners();
             default -> null;
         };
     }

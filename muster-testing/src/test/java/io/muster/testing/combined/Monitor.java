@@ -18,8 +18,10 @@ final class Monitor {
     static final String DIFFERENCE = "MUSTER-0608";
     static final String REPORTS = "reported differences";
 
-    private static final Pattern ROUTINE = Pattern.compile("\\w+ (Member|Node|Quorum|Leadership|SnapshotTaken"
-            + "|ApplyHalted|Diverged|opened the log|set muster.release)");
+    private static final Pattern ROUTINE = Pattern.compile(
+            "\\w+ (Member|Node|Quorum|Leadership|SnapshotTaken"
+                    + "|ApplyHalted|Diverged|opened the log|set muster.release"
+            + "|.*\\((Member|Node|Quorum|Leadership)\\w+, term=)");
 
     private final CombinedRun run;
     private final Cluster cluster;
@@ -39,7 +41,7 @@ final class Monitor {
                 || !(line.startsWith("INFO") || line.startsWith("WARNING") || line.startsWith("SEVERE"))) {
             return;
         }
-        boolean ofOtherLeader = line.startsWith("INFO LeaderElected") && !line.contains("node=" + who);
+        boolean ofOtherLeader = line.contains("(LeaderElected,") && !line.contains("node=" + who);
         if (!ofOtherLeader && !ROUTINE.matcher(line).lookingAt()) {
             run.timeline.note(who, line.substring(line.indexOf(' ') + 1));
         }
