@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 enum OptionalModule {
     SERVICES("io.muster.service.internal.config.ServiceKeys", """
-            shutdown.grace=15s problems.stuck-after=45s
+            shutdown.grace=15s cluster.external-name problems.stuck-after=45s
             management.admin-token management.monitor-token management.changes-per-minute=120
             management.reads-per-minute=0 management.tokens-file management.jwt.keys management.jwt.issuer
             management.jwt.audience management.jwt.roles-claim=groups management.jwt.max-lifetime=24h
