@@ -213,6 +213,9 @@ class WriteInputsTest {
         try (BeanCluster cluster = new BeanCluster(directory, 1)) {
             cluster.useSmallSegments();
             assertNotEquals(release(cluster, "east"), release(cluster, "west"));
+            cluster.properties.put("muster.node.local", "tls/node.p12, zone");
+            assertEquals(release(cluster, "east"), release(cluster, "west"));
+            assertEquals(5, cluster.on(1, Journal.class).add());
         }
     }
 

@@ -15,6 +15,11 @@ public final class CdiKeys implements ModuleKeys {
             .describe("Effect of a `@Write` whose state or result is not deterministic: `error` fails deployment,"
                     + " `warn` logs it.");
 
+    public static final ConfigKey<Optional<String>> NODE_LOCAL = KEYS.text("muster.node.local")
+            .optional()
+            .describe("Class path files and properties that differ between nodes and do not affect the state, such as"
+                    + " `tls/node.p12,shop.zone`. They do not belong to the release of replicated beans.");
+
     public static final ConfigKey<Optional<String>> SERVICES = KEYS.text("muster.services")
             .optional("those that the application declares or injects")
             .describe("Further services to run, such as `locks,collections`. Needed only for a service that the"

@@ -6,6 +6,7 @@ import io.muster.bytecode.MethodFingerprints;
 import io.muster.bytecode.OwnClasses;
 import io.muster.bytecode.WriteInputs;
 import io.muster.cdi.extension.model.BeanMethod;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.StoredTypes;
@@ -114,8 +115,8 @@ public final class BeanCode {
             OwnClasses classes = new OwnClasses(files, stored::contains);
             WriteInputs inputs = new WriteInputs(classes, implementations);
             beans.forEach(bean -> writes(bean).forEach(write -> inputs.add(bean.javaClass(), write)));
-            Set<String> local = Stream.of(
-                            Objects.toString(property("muster.node.local"), "").split(",", -1))
+            Set<String> local = Stream.of(Objects.toString(property(CdiKeys.NODE_LOCAL.name()), "")
+                            .split(",", -1))
                     .map(String::strip)
                     .collect(Collectors.toSet());
             ApplicationContent content = files.with(
