@@ -1,14 +1,13 @@
 package io.muster.apply;
 
+import java.util.Objects;
+import io.muster.release.SwitchStage;
 import io.muster.ApplyContext;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.state.Baseline;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
-import io.muster.raft.Payload;
-import io.muster.release.ChunkBuffer;
 import io.muster.release.LocalRelease;
 import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;
@@ -17,19 +16,19 @@ import io.muster.release.Switch;
 import io.muster.release.Trial;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the release entries of one {@link ReplicatedState}, and decides which entries that state applies. During a
- * switch to this node's release, it collects the base from the log and loads it. Confined to the thread that uses that
- * state.
+ * Follows the release entries of one {@link ReplicatedState}, and decides which entries that state applies. The
+ * {@link SwitchStage} of its ledger tells it when to load the {@link IncomingState}. Confined to the thread that uses
+ * that state.
  */
 public final class ReleaseTracker {
 
     private final ReplicatedState state;
+    private final IncomingState incoming;
     private final @Nullable LocalRelease local;
 
     private ReleaseLedger ledger = ReleaseLedger.EMPTY;
@@ -39,18 +38,8 @@ public final class ReleaseTracker {
     private long lastCommand;
     private boolean replica = true;
     private @Nullable StandIn standIn;
-    private Runnable onProgress = () -> {};
-
-    private final List<Payload> chunks = new ArrayList<>();
-    private final List<Payload> firstState = new ArrayList<>();
-    // The base that has been loaded into the handler, or null. It is kept until the switch ends.
-    private StateTakeover.@Nullable Outcome base;
     private @Nullable Trial trial;
-    // The chunks of the baseline: the large parts of the state, copied before a switch to this node's release.
-    private final List<Payload> baseline = new ArrayList<>();
-    private StateTakeover.@Nullable Copy copy;
     private long prepared;
-    private boolean copyFails;
 
     /**
      * An instruction to apply the commands of another release with this node's code.
@@ -65,6 +54,7 @@ public final class ReleaseTracker {
 
     ReleaseTracker(ReplicatedState state, @Nullable LocalRelease local) {
         this.state = state;
+ this.incoming = new IncomingState(state);
         this.local = local;
     }
 
@@ -85,7 +75,8 @@ public final class ReleaseTracker {
 
     /** Returns the outcome of loading the base of the pending switch, or null if this node has not loaded it. */
     public @Nullable Trial loadedBase() {
-        return base == null ? null : base.trial();
+        StateTakeover.Outcome base = incoming.loaded();
+return base == null ? null : base.trial();
     }
 
     /** Returns the outcome of this standby's last trial with a state of the active release, or null. */
@@ -100,12 +91,12 @@ public final class ReleaseTracker {
 
     /** Returns whether this node's code has failed to load a baseline, so that the next switch must not use one. */
     public boolean copyFails() {
-        return copyFails;
+        return incoming.hasCopyFailed();
     }
 
     /** Sets a listener that is called repeatedly while a base is loaded, which can take long. */
     public void reportProgressTo(Runnable listener) {
-        onProgress = listener;
+        incoming.reportProgressTo(listener);
     }
 
     /**
@@ -125,8 +116,10 @@ public final class ReleaseTracker {
      * replica's state or a base.
      */
     public boolean takeHandler() {
-        boolean free = !replica && base == null;
-        copy = free ? null : copy;
+        boolean free = !replica && incoming.loaded() == null;
+ if (free) {
+ incoming.forgetCopy();
+}
         return free;
     }
 
@@ -215,90 +208,55 @@ public final class ReleaseTracker {
     private void follow(ReleaseEntry next, Entry entry) throws IOException {
         Switch before = ledger.pending();
         Preparation preparation = ledger.preparation();
-        if (before != null && base == null && isOpenedBy(next, before) && runs(before.target())) {
-            // A version without first states has opened the release, so each node keeps its own.
-            base = loadBase(before);
+        if (before != null && ledger.stage() == SwitchStage.HAS_BASE && next.equals(new ReleaseEntry.Open(before.seal())) && runs(before.target())) {
+            // If a version without first states opens the release, each node keeps its own.
+            loadBase(before);
         }
+
         ledger = ledger.after(next, entry.index(), Envelope.millis(entry.payload()), lastCommand);
-        Switch after = ledger.pending();
         if (before == null) {
             atSeal = ledger;
-            collectBaseline(next, preparation);
-        } else if (after == null) {
+        } else if (ledger.pending() == null) {
             end(before);
-        } else if (next instanceof ReleaseEntry.Chunk chunk && !after.equals(before) && runs(after.target())) {
-            add(chunk, chunk.seal() == after.seal() ? chunks : firstState);
-            boolean complete = after.base().isComplete() && (after.first().isComplete() || !needsFirstState());
-            base = base == null && complete ? loadBase(after) : base;
+        }
+        boolean progressed = !Objects.equals(ledger.pending(), before) || !Objects.equals(ledger.preparation(), preparation);
+        if (progressed && next instanceof ReleaseEntry.Chunk chunk) {
+            collect(chunk);
         }
         if (ledger.preparation() == null) {
-            baseline.clear();
-            copy = null;
+            incoming.dropBaseline();
         }
     }
 
-    private static boolean isOpenedBy(ReleaseEntry entry, Switch pending) {
-        return entry.equals(new ReleaseEntry.Open(pending.seal()))
-                && pending.base().isComplete();
+    /** Keeps a chunk that is meant for this node's release, and loads what the chunk completes. */
+    private void collect(ReleaseEntry.Chunk chunk) {
+        Switch pending = ledger.pending();
+        if (!runs(pending == null ? Objects.requireNonNull(ledger.preparation()).target() : pending.target())) {
+            return;
+        }
+        incoming.add(chunk, pending);
+        SwitchStage stage = ledger.stage();
+        if (stage == SwitchStage.PREPARED) {
+            incoming.loadCopy();
+            prepared = chunk.seal();
+        } else if (stage == SwitchStage.HAS_BOTH || (stage == SwitchStage.HAS_BASE && !needsFirstState())) {
+            loadBase(Objects.requireNonNull(pending));
+        }
     }
 
     private boolean needsFirstState() {
         return ledger.active() != 0 && local().code().firstState() != null;
     }
 
-    private static void add(ReleaseEntry.Chunk chunk, List<Payload> received) {
-        if (chunk.offset() == 0) {
-            received.clear();
+    private void loadBase(Switch pending) {
+        if (incoming.loaded() == null) {
+            incoming.loadBase(ledger, replica && standIn == null && pending.lastCommand() == 0, purpose());
         }
-        received.add(chunk.bytes());
-    }
-
-    private void collectBaseline(ReleaseEntry next, @Nullable Preparation before) {
-        Preparation after = ledger.preparation();
-        if (next instanceof ReleaseEntry.Chunk chunk
-                && after != null
-                && !after.equals(before)
-                && runs(after.target())) {
-            add(chunk, baseline);
-            if (after.copy().isComplete()) {
-                loadCopy();
-                prepared = after.index();
-            }
-        }
-    }
-
-    private void loadCopy() {
-        // If the sending replica has no baseline, it sends a single byte, and the whole state later.
-        boolean empty = baseline.size() == 1 && baseline.getFirst().size() == 1;
-        copy = empty
-                ? new StateTakeover.Copy(Baseline.Action::run, List.of())
-                : takeover().loadCopy(ChunkBuffer.read(baseline, onProgress));
-        copyFails |= copy == null;
-    }
-
-    private StateTakeover.Outcome loadBase(Switch pending) {
-        // Skip the load in a new cluster: it has no state to take over, and its application should see no restore.
-        boolean unused = replica && base == null && standIn == null && pending.lastCommand() == 0;
-        if (unused && takeover().holdsAlready(ChunkBuffer.read(chunks, onProgress))) {
-            return new StateTakeover.Outcome(state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
-        }
-        if (ledger.preparation() != null && copy == null) {
-            loadCopy();
-        }
-        StateTakeover.Outcome loaded = new StateTakeover(
-                        state, local(), pending.first().isComplete() ? firstState : List.of())
-                .load(baseReader(), pending, copy, purpose());
-        copyFails |= copy != null && loaded.tables() == null;
-        return loaded;
-    }
-
-    private StateFormat.Reader baseReader() {
-        return new StateFormat.Reader(ChunkBuffer.read(chunks, onProgress));
     }
 
     private void end(Switch ended) throws IOException {
         boolean opens = ledger.opened() > ended.seal();
-        StateTakeover.Outcome loaded = standIn != null && ledger.opened() < standIn.opened ? null : base;
+        StateTakeover.Outcome loaded = standIn != null && ledger.opened() < standIn.opened ? null : incoming.loaded();
         if (opens) {
             replica = loaded != null;
             lastCommand = ledger.opened();
@@ -308,24 +266,18 @@ public final class ReleaseTracker {
             }
         } else if (replica) {
             if (loaded != null) {
-                // The switch was aborted, so reload the base to undo its migrations. Only in the first switch does a
-                // replica load a base.
-                ReplicatedState original = state.sibling();
-                StateFormat.Reader reader = baseReader();
-                original.loadHead(reader);
-                original.loadRest(reader);
+                // Only in the first switch does a replica load a base.
+ incoming.undoMigrations();
             }
             state.resumeAfter(ended.seal(), ledger.recovery());
-        } else if (loaded != null && (copy == null || loaded.tables() != null)) {
+        } else if (loaded != null && (!incoming.hasCopy() || loaded.tables() != null)) {
             // A base that failed to load on top of a baseline is not recorded, because it is retried without one.
             Trial last = loaded.trial();
             trial = trial == null
                     ? last
                     : new Trial(last.index(), last.failure(), last.losses(), trial.nanos(), trial.pause());
         }
-        base = null;
-        chunks.clear();
-        firstState.clear();
+        incoming.dropBase();
     }
 
     private static ReplicatedState tablesOf(StateTakeover.Outcome loaded) {
@@ -347,7 +299,7 @@ public final class ReleaseTracker {
     /** Captures the writer of the snapshot's "release" section, or returns null if no switch has ever begun. */
     @Nullable
     Consumer<Packer> freeze() {
-        if (!replica || base != null) {
+        if (!replica || incoming.loaded() != null) {
             throw new IllegalStateException("the handler does not hold the state of the active release");
         }
         ReleaseLedger frozen = ledger.pending() == null ? ledger : atSeal;

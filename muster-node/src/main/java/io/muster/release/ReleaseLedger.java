@@ -66,9 +66,27 @@ public final class ReleaseLedger {
         return "%012x".formatted(release);
     }
 
+    /** Returns how far the log has come in a switch. */
+    public SwitchStage stage() {
+        if (pending != null) {
+            boolean first = pending.first().isComplete();
+            if (pending.base().isComplete()) {
+                return first ? SwitchStage.HAS_BOTH : SwitchStage.HAS_BASE;
+            }
+            return first ? SwitchStage.HAS_FIRST : SwitchStage.SEALED;
+        }
+        if (preparation != null) {
+            return preparation.copy().isComplete() ? SwitchStage.PREPARED : SwitchStage.PREPARING;
+        }
+        if (active != 0) {
+            return SwitchStage.ACTIVE;
+        }
+        return resolved == 0 ? SwitchStage.NONE : SwitchStage.UNOPENED;
+    }
+
     /** Returns whether no switch has ever begun. */
     public boolean isEmpty() {
-        return resolved == 0 && pending == null;
+        return stage() == SwitchStage.NONE;
     }
 
     /** Returns the active release, or 0 if none has opened. */
@@ -217,7 +235,7 @@ public final class ReleaseLedger {
             when open != null && chunk.seal() == open.firstIndex() ->
                 next.pending = open.withFirst(open.first().after(chunk));
             case ReleaseEntry.Open(long seal)
-            when open != null && seal == open.seal() && open.base().isComplete() -> next.open(open.target(), index);
+            when open != null && seal == open.seal() && stage().hasBase() -> next.open(open.target(), index);
             case ReleaseEntry.Abort abort
             when open != null && abort.seal() == open.seal() -> {
                 next.pending = null;
@@ -245,7 +263,7 @@ public final class ReleaseLedger {
         Preparation open = preparation;
         return switch (entry) {
             case ReleaseEntry.Prepare prepare
-            when open == null && active != 0 && prepare.after() == resolved && isOther(prepare.target()) ->
+            when stage() == SwitchStage.ACTIVE && prepare.after() == resolved && isOther(prepare.target()) ->
                 new Preparation(index, prepare.target(), prepare.patienceMillis(), Switch.Base.NONE);
             case ReleaseEntry.Chunk chunk when open != null && chunk.seal() == open.index() -> open.after(chunk);
             case ReleaseEntry.Abort abort when open != null && abort.seal() == open.index() -> null;

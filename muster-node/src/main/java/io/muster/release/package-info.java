@@ -2,15 +2,48 @@
  * The releases of an application, as the log of one group records them.
  *
  * <p>At each index one release is <em>active</em>, and only a node that runs it applies commands. Such a node is a
- * <em>replica</em>; any other is on <em>standby</em>. A <em>switch</em> to another release has these steps, each of
- * which is a {@link io.muster.release.ReleaseEntry}:
+ * <em>replica</em>; any other is on <em>standby</em>. A <em>switch</em> makes another release, its
+ * <em>target</em>, active. Each of its steps is a {@link io.muster.release.ReleaseEntry}:
  *
- * <ol>
- *   <li>{@code Seal}. All nodes skip the commands that follow it, and their callers retry.
- *   <li>{@code Chunk}. A donor copies the <em>base</em>, the state at the seal, into the log. A node of the new
- *       release adds its {@link io.muster.release.FirstState}.
- *   <li>{@code Open}, once a node of the new release has loaded the base; otherwise {@code Abort}.
- * </ol>
+ * <pre>
+ * Entry       Proposed by           Meaning
+ * Announce    each member           which release it runs, and why its trial has failed
+ * Approve     an operator           the switch may pause writes for longer than their timeout
+ * AcceptLoss  an operator           the target may discard values
+ * Prepare     a node of the target  asks for the baseline: the large maps, which are copied while writes continue
+ * Seal        a node of the target  all nodes skip the commands that follow, and their callers retry
+ * Report      a former replica      the last command that it has applied, so that a snapshot can be the base
+ * Chunk       a donor               a part of the baseline or, after the seal, of the base: the state at the seal
+ *             a node of the target  a part of its {@link io.muster.release.FirstState}; "First" below
+ * Open        a node of the target  it has loaded the base, and the target is now active
+ * Abort       any member            the active release stays
+ * </pre>
+ *
+ * <p>The next table gives the {@link io.muster.release.SwitchStage} after each entry. "-" means that the entry is
+ * ignored, and "=" that it is recorded within the stage. "Others" are the first three entries above. {@code
+ * SwitchStageTest} checks every cell.
+ *
+ * <pre>
+ * Stage      Prepare    Seal       Chunk      First      Report     Open       Abort      Others
+ * NONE       -          SEALED     -          -          -          -          -          -
+ * UNOPENED   -          SEALED     -          -          -          -          -          =
+ * ACTIVE     PREPARING  SEALED     -          -          -          -          -          =
+ * PREPARING  -          SEALED     PREPARED   -          -          -          ACTIVE     =
+ * PREPARED   -          SEALED     -          -          -          -          ACTIVE     =
+ * SEALED     -          -          HAS_BASE   HAS_FIRST  =          -          ACTIVE     =
+ * HAS_FIRST  -          -          HAS_BOTH   -          =          -          ACTIVE     =
+ * HAS_BASE   -          -          -          HAS_BOTH   =          ACTIVE     ACTIVE     =
+ * HAS_BOTH   -          -          -          -          =          ACTIVE     ACTIVE     =
+ * </pre>
+ *
+ * <ul>
+ *   <li>Only the last chunk of a copy changes the stage. An entry that names another switch is ignored.
+ *   <li>{@code Abort} leads to {@code UNOPENED} if no release has ever opened.
+ *   <li>{@code Seal} discards a baseline that is incomplete, or that was copied for another target.
+ *   <li>A node of the target loads the baseline at {@code PREPARED}, and the base at {@code HAS_BOTH}. It loads the
+ *       base at {@code HAS_BASE} in a group's first switch, if its code has no first state, or if an {@code Open}
+ *       arrives there.
+ * </ul>
  *
  * <p>The rules hold when an entry is applied, not when it is appended. Any node may therefore propose any entry, any
  * number of times. Everything here is a function of the log, without clocks, I/O or threads.

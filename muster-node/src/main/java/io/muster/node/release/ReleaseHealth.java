@@ -232,7 +232,7 @@ final class ReleaseHealth {
         Switch pending = ledger.pending();
         boolean served = view.replica() || !group.replicas().isEmpty();
         if (pending != null) {
-            if (!stalled || pending.base().isComplete() || replay.isUnderWay()) {
+            if (!stalled || ledger.stage().hasBase() || replay.isUnderWay()) {
                 return null;
             }
             return group.isDisputed() ? disputed() : served ? null : withoutBase(ledger, pending);

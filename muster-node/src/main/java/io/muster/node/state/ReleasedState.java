@@ -219,7 +219,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     @Override
     void endBatch(Entry first, Entry end) {
-        if (tracker().isReplica() && tracker().loadedBase() == null) {
+        if (stage().holdsState()) {
             super.endBatch(first, end);
             return;
         }
@@ -269,20 +269,20 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         }
     }
 
-    /**
-     * Refuses a query unless this node is a replica and its applied commands cannot be dropped any more. An earlier
-     * process may have reported that it did not apply them, and a switch that this process has not reached yet may then
-     * drop them.
-     */
+    private ReplicaStage stage() {
+        ReleaseTracker tracker = tracker();
+        return ReplicaStage.of(tracker.ledger(), tracker.loadedBase() != null, tracker.isReplica(), confirmed, advanced, awaitsFirstState());
+    }
+
+    /** Refuses a query unless this node is a replica and its applied commands cannot be dropped any more. */
     @Override
     void checkReadable(boolean local) {
-        ReleaseTracker tracker = tracker();
-        ReleaseLedger ledger = tracker.ledger();
-        boolean certain = confirmed || ledger.active() == 0 || (!advanced && ledger.pending() == null);
-        if (!tracker.isReplica()
-                || tracker.loadedBase() != null
-                || !certain
-                || (lastIndex() > 1 && awaitsFirstState() && (!local || firstStatesDiffer()))) {
+        boolean readable = switch (stage()) {
+            case SERVING -> true;
+            case OWN_FIRST_STATE -> lastIndex() <= 1 || (local && !firstStatesDiffer());
+            case BASE_LOADED, STANDBY, UNCONFIRMED -> false;
+        };
+        if (!readable) {
             throw new NoLocalStateException();
         }
     }

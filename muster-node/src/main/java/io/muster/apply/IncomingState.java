@@ -1,0 +1,119 @@
+package io.muster.apply;
+
+import java.util.ArrayList;
+import io.muster.codec.state.Baseline;
+import io.muster.release.ChunkBuffer;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import io.muster.raft.Payload;
+import io.muster.release.ReleaseEntry;
+import io.muster.release.ReleaseLedger;
+import io.muster.release.Switch;
+import io.muster.release.SwitchStage;
+import io.muster.release.Trial;
+
+/**
+ * The state that a switch brings to this node's release: its chunks from the log, and what has been loaded from them
+ * into the handler. Confined to the {@link ReleaseTracker}, which clears it when the switch ends.
+ */
+final class IncomingState {
+    private final List<Payload> baseline = new ArrayList<>();
+    private final List<Payload> base = new ArrayList<>();
+    private final List<Payload> firstState = new ArrayList<>();
+    private final ReplicatedState state;
+    private Runnable onProgress = () -> {};
+    private StateTakeover.@Nullable Copy copy;
+    private StateTakeover.@Nullable Outcome loaded;
+    private boolean copyFailed;
+
+    IncomingState(ReplicatedState state) {
+        this.state = state;
+    }
+
+    void reportProgressTo(Runnable listener) {
+        onProgress = listener;
+    }
+
+    /** Adds a chunk that the ledger has accepted. {@code pending} is null during a preparation. */
+    void add(ReleaseEntry.Chunk chunk, @Nullable Switch pending) {
+        List<Payload> received = pending == null ? baseline : chunk.seal() == pending.seal() ? base : firstState;
+        if (chunk.offset() == 0) {
+            received.clear();
+        }
+        received.add(chunk.bytes());
+    }
+
+    /** Returns the base that the handler holds, or null. */
+    StateTakeover.@Nullable Outcome loaded() {
+        return loaded;
+    }
+
+    /** Returns whether the handler has got the baseline. */
+    boolean hasCopy() {
+        return copy != null;
+    }
+
+    /** Returns whether a baseline, or a base on top of one, has ever failed to load. */
+    boolean hasCopyFailed() {
+        return copyFailed;
+    }
+
+    /** Records that something else has overwritten the baseline in the handler. */
+    void forgetCopy() {
+        copy = null;
+    }
+
+    void dropBase() {
+        base.clear();
+        firstState.clear();
+        loaded = null;
+    }
+
+    void dropBaseline() {
+        baseline.clear();
+        copy = null;
+    }
+
+    void loadCopy() {
+        // If the sending replica has no baseline, it sends a single byte, and the whole state later.
+        boolean empty = baseline.size() == 1 && baseline.getFirst().size() == 1;
+        copy = empty
+                ? new StateTakeover.Copy(Baseline.Action::run, List.of())
+                : takeover(List.of()).loadCopy(ChunkBuffer.read(baseline, onProgress));
+        copyFailed |= copy == null;
+    }
+
+    /** Loads the base. {@code unused} tells whether this node is a replica of a group that has had no command. */
+    void loadBase(ReleaseLedger ledger, boolean unused, StateTakeover.Purpose purpose) {
+        Switch pending = Objects.requireNonNull(ledger.pending());
+        // Skip the load in a new cluster: it has no state to take over, and its application should see no restore.
+        if (unused && takeover(List.of()).holdsAlready(ChunkBuffer.read(base, onProgress))) {
+            loaded = new StateTakeover.Outcome(state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
+            return;
+        }
+        if (ledger.preparation() != null && copy == null) {
+            loadCopy();
+        }
+        loaded = takeover(ledger.stage() == SwitchStage.HAS_BOTH ? firstState : List.of())
+                .load(baseReader(), pending, copy, purpose);
+        copyFailed |= copy != null && loaded.tables() == null;
+    }
+
+    /** Loads the base again as it is, which undoes its migrations. */
+    void undoMigrations() throws IOException {
+        ReplicatedState original = state.sibling();
+        StateFormat.Reader reader = baseReader();
+        original.loadHead(reader);
+        original.loadRest(reader);
+    }
+
+    private StateTakeover takeover(List<Payload> first) {
+        return new StateTakeover(state, state.releases().local(), first);
+    }
+
+    private StateFormat.Reader baseReader() {
+        return new StateFormat.Reader(ChunkBuffer.read(base, onProgress));
+    }
+}
