@@ -101,17 +101,21 @@ public record ClusterStatus(
     /**
      * Returns how many more voters can fail before the group loses its quorum, as far as this node reaches them. A
      * voter that is {@linkplain Member.State#LAGGING lagging} does not count, nor does this node after five seconds of
-     * lag.
+     * lag. While a voter is {@linkplain Member#STANDBY_LABEL on standby}, one that can apply writes must remain too.
      *
      * @return the voters that count, beyond a majority; 0 also if there is no majority
      */
     public int failuresTolerated() {
-        long behind = members.stream()
-                .filter(Member::voter)
-                .filter(voter -> voter.state() == Member.State.LAGGING
-                        || (voter.state() == Member.State.SELF && lagMillis > 5_000))
-                .count();
-        return Math.max(0, votersBeyondMajority() - (int) behind);
+        List<Member> voters = members.stream().filter(Member::voter).toList();
+        List<Member> sound = voters.stream()
+                .filter(voter -> voter.state() == Member.State.SYNCED || (voter.state() == Member.State.SELF && lagMillis <= 5_000))
+                .toList();
+        int spare = sound.size() - (voters.size() / 2 + 1);
+        if (voters.stream().anyMatch(voter -> voter.hasLabel(Member.STANDBY_LABEL))) {
+            long applying = sound.stream().filter(voter -> voter.role() != Member.Role.WITNESS && !voter.hasLabel(Member.STANDBY_LABEL)).count();
+            spare = Math.min(spare, (int) applying - 1);
+        }
+        return Math.max(0, spare);
     }
 
     private int votersBeyondMajority() {

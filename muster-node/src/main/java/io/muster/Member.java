@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  * @param lag the number of the leader's entries that the member is not known to have, or -1 if this node is not the
  *     leader
  * @param lastContactMillis the time since the last contact; -1 if there was none, 0 for this node
- * @param labels the member's labels as last received; empty before the first contact
+ * @param labels the member's labels as last received; empty before the first contact. A member that is on standby in
+ *     this group also has {@link #STANDBY_LABEL}
  * @param roundTripMicros the smoothed round-trip time from this node; -1 before the first measurement, 0 for this node
  */
 public record Member(
@@ -31,6 +32,9 @@ public record Member(
         long lastContactMillis,
         Set<String> labels,
         long roundTripMicros) {
+    /** The label that a group's status adds to a member that cannot apply writes, because it runs another release. */
+    public static final String STANDBY_LABEL = "muster.standby";
+
     /** The role of a member. */
     public enum Role {
         /** Votes, and can become leader unless configured otherwise. */

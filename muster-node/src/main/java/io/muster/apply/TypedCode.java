@@ -35,6 +35,21 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, Mach
         return ApplicationContent.ofMachine(machine).hash();
     }
 
+@Override
+public long formerContent() {
+return ApplicationContent.ofMachine(machine).formerHash();
+}
+
+@Override
+public SortedMap<String, Long> files() {
+return ApplicationContent.ofMachine(machine).files();
+}
+
+@Override
+public @Nullable String version() {
+return ApplicationContent.ofMachine(machine).version();
+}
+
     /** Returns the outline of any state machine. Its {@code codeVersion()} says whether its commands have changed. */
     static CodeOutline outline(
             StateMachine<?, ?> machine, TypeCodec<?> commands, @Nullable TypeCodec<?> results, MachineState state) {

@@ -1,5 +1,7 @@
 package io.muster.release;
 
+import java.util.Collections;
+import java.util.SortedMap;
 import io.muster.ApplyContext;
 import io.muster.codec.state.Baseline;
 import io.muster.spi.CommandHandler;
@@ -43,6 +45,21 @@ public interface ApplicationCode {
      */
     default long content() {
         return 0;
+    }
+
+    /** Returns the {@link #content} as Muster 775dac3b computes it, or 0. Thread-safe. */
+    default long formerContent() {
+        return 0;
+    }
+
+    /** Returns the hashes of the application's files by name, summarized to a few hundred. Thread-safe. */
+    default SortedMap<String, Long> files() {
+        return Collections.emptySortedMap();
+    }
+
+    /** Returns the version that the application's archive declares, or null. Thread-safe. */
+    default @Nullable String version() {
+        return null;
     }
 
     /** Returns the name of a class whose changes no hash would show, or null if there is none. */

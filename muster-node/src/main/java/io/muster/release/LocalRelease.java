@@ -40,16 +40,19 @@ public final class LocalRelease {
     /** Returns the positive number of the release. The first call reads the application's files. */
     public long id() {
         if (id == 0) {
-            long content = code.content();
-            // Mixes all bits of the hash, so that the names of two releases already differ in their first digits.
-            id = content == 0 ? formerId() : positive(new SplittableRandom(hash() ^ content).nextLong());
+            id = idWith(code.content());
         }
         return id;
     }
 
-    /** Returns the release number that earlier versions of Muster compute for the same classes. */
-    public long formerId() {
-        return positive(hash());
+    private long idWith(long content) {
+        // Mixes all bits of the hash, so that the names of two releases already differ in their first digits.
+        return positive(content == 0 ? hash() : new SplittableRandom(hash() ^ content).nextLong());
+    }
+
+    /** Returns whether an earlier version of Muster gives this build the number {@code release}. */
+    public boolean wasKnownAs(long release) {
+        return release == idWith(0) || release == idWith(code.formerContent());
     }
 
     /** Returns the text that the configuration adds to the fingerprint of the code. */

@@ -1,5 +1,7 @@
 package io.muster.node.client;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.muster.ClusterStatus;
 import io.muster.ClusterStatus.Phase;
 import io.muster.Member;
@@ -29,7 +31,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +195,7 @@ public final class StatusView {
                 remote == null ? role : config.client() ? "CLIENT" : "REMOTE",
                 remote == null ? status.term() : remote.commit().term(),
                 remote == null ? leader : leader(seen, now),
-                members(status, seen.members(), key -> state.peers().isBehind(key, now), now),
+                members(status, seen.members(), state, now),
                 Math.max(status.commit(), digest.index()),
                 digest.index(),
                 Math.max(status.durable(), digest.index()),
@@ -247,7 +248,7 @@ public final class StatusView {
         return phase == Phase.RUNNING && !seen.recovered() && seen.remote() == null ? Phase.RECOVERING : phase;
     }
 
-    private List<Member> members(Status status, Membership membership, LongPredicate stuck, long now) {
+    private List<Member> members(Status status, Membership membership, GroupStateMachine state, long now) {
         Map<Long, Status.PeerStatus> known = new HashMap<>();
         status.peers().forEach(peer -> known.put(peer.peer(), peer));
         boolean leads = status.role() == Role.LEADER;
@@ -261,15 +262,24 @@ public final class StatusView {
                     MemberInfo.of(each).id(),
                     address == null ? "" : address,
                     MemberInfo.roleOf(each),
-                    key == self ? Member.State.SELF : state(key, status, peer, stuck.test(key)),
+                    key == self ? Member.State.SELF : state(key, status, peer, state.peers().isBehind(key, now)),
                     match,
                     leads ? Math.max(0, status.last() - match) : -1,
                     key == self ? 0 : failureDetector.ageMillis(key, now),
-                    labels().of(key),
+                    labelsOf(key, state, now),
                     failureDetector.roundTripMicros(key)));
         }
         members.sort(Comparator.comparing(Member::id));
         return members;
+    }
+
+    private Set<String> labelsOf(long key, GroupStateMachine state, long now) {
+        if (!state.isOnStandby(key) && !state.peers().of(key, now).isStandby()) {
+            return labels().of(key);
+        }
+        Set<String> all = new HashSet<>(labels().of(key));
+        all.add(Member.STANDBY_LABEL);
+        return all;
     }
 
     /** Returns the labels of all nodes. Labels are strings that each node announces about itself to its peers. */

@@ -132,7 +132,7 @@ final class ActiveOutline {
     /** Returns those of {@code writes} that this build may apply differently from the active release. */
     List<String> changed(ReleaseView view, Collection<String> writes) {
         Known now = known;
-        if (view.ledger().active() == group.state().release().formerId()) {
+        if (group.state().release().wasKnownAs(view.ledger().active())) {
             return List.of();
         }
         CodeOutline active = now.release == view.ledger().active() ? now.outline : null;

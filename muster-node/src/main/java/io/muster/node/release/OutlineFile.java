@@ -1,5 +1,6 @@
 package io.muster.node.release;
 
+import java.nio.charset.StandardCharsets;
 import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.codec.msgpack.Packer;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * group = int id, int active release, int count, (int release, bin outline), ...
  * </pre>
  *
+ * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline.
+ *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
 public final class OutlineFile {
@@ -39,7 +42,7 @@ public final class OutlineFile {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String NAME = "code-outlines";
     private static final int BYTES_MAX = 64 << 20;
-    private static final int OUTLINES_MAX = 8;
+    private static final int OUTLINES_MAX = 16;
 
     private static final class Group {
         private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
@@ -120,13 +123,25 @@ public final class OutlineFile {
         return of(group).outlines.get(release);
     }
 
+    /** Returns the label of a release, or null. */
+    @Nullable
+    String label(int group, long release) {
+        byte[] label = release > 0 ? get(group, -release) : null;
+        return label == null ? null : new String(label, StandardCharsets.UTF_8);
+    }
+
+    /** Adds the label of a release, which is durable after the next {@link #save}. */
+    void putLabel(int group, long release, String label) {
+        put(group, -release, label.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Adds an outline, which is durable after the next {@link #save}. */
     synchronized void put(int group, long release, byte[] outline) {
         Group known = of(group);
         known.outlines.putLast(release, outline);
         if (known.outlines.size() > OUTLINES_MAX) {
             known.outlines.keySet().stream()
-                    .filter(each -> each != known.active && each != LAST_BUILD)
+                    .filter(each -> Math.abs(each) != known.active && each != LAST_BUILD)
                     .findFirst()
                     .ifPresent(known.outlines::remove);
         }

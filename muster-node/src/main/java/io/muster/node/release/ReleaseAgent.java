@@ -49,6 +49,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final Donor donor;
     private final FirstStateDonor firstState;
     private final ActiveOutline outline;
+ private final ReleaseLabels labels;
     private final SnapshotKeeper snapshots;
     private final ReleaseHealth health;
     private final ReleaseLog log;
@@ -86,12 +87,13 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.ended = ended;
         this.activation = new ReleaseActivation(group);
         this.outline = new ActiveOutline(group, outlines);
-        TailReplay replay = new TailReplay(group, outline);
+        this.labels = new ReleaseLabels(group, outlines);
+TailReplay replay = new TailReplay(group, outline);
         this.donor = new Donor(group, replay, process);
         this.firstState = new FirstStateDonor(group, process);
         this.snapshots = new SnapshotKeeper(group);
-        this.health = new ReleaseHealth(group, activation::obstacle, outline, replay);
-        this.log = new ReleaseLog(group, health);
+        this.health = new ReleaseHealth(group, activation::obstacle, outline, replay, labels);
+        this.log = new ReleaseLog(group, health, labels);
         this.repeater = group.host().system().repeater("muster-release-" + group.name());
         this.changedAt = group.now();
         this.replicaSeenAt = changedAt - ABSENCE_NANOS;
@@ -106,7 +108,11 @@ final class ReleaseAgent implements ReleasedState.Observer {
         return health;
     }
 
-    Donor donor() {
+    ReleaseLabels labels() {
+return labels;
+}
+
+Donor donor() {
         return donor;
     }
 
@@ -150,6 +156,11 @@ final class ReleaseAgent implements ReleasedState.Observer {
     }
 
     @Override
+public String describe(long release) {
+return labels.describe(release);
+}
+
+@Override
     public boolean expectsFirstRelease() {
         return group.asksForReleases() && activation.obstacle() == null;
     }
@@ -181,6 +192,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
             return true;
         }
         outline.step(view, this::wake);
+ labels.step(view, this::wake);
         boolean busy = !ledger.isEmpty() && announce(view);
         if (pending != null) {
             advance(view, pending);

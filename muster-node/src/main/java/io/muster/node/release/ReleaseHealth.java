@@ -30,6 +30,8 @@ final class ReleaseHealth {
     private final TailReplay replay;
     private final ReplicaCheck comparison;
     private final TrialAge age;
+private final ReleaseLabels labels;
+private final LastingStandby standby;
     private final Supplier<@Nullable String> obstacle;
 
     // Whether this process has once met the readiness conditions of a rollout. If so, a later switch leaves it ready.
@@ -39,12 +41,14 @@ final class ReleaseHealth {
     private volatile boolean early;
     private volatile boolean stalled;
 
-    ReleaseHealth(ReleasedGroup group, Supplier<@Nullable String> obstacle, ActiveOutline outline, TailReplay replay) {
+    ReleaseHealth(ReleasedGroup group, Supplier<@Nullable String> obstacle, ActiveOutline outline, TailReplay replay, ReleaseLabels labels) {
         this.group = group;
         this.outline = outline;
         this.replay = replay;
         this.comparison = new ReplicaCheck(group);
         this.age = new TrialAge(group);
+this.labels = labels;
+this.standby = new LastingStandby(group, labels);
         this.obstacle = obstacle;
     }
 
@@ -52,6 +56,7 @@ final class ReleaseHealth {
     void update(ReleaseView view, long stalledNanos) {
         stalled = stalledNanos > STALLED_NANOS;
         age.update(view);
+standby.update(view);
         if (!admitted && view.ledger().active() != 0 && whyNotAdmitted(view) == null) {
             admitted = true;
         }
@@ -215,9 +220,13 @@ final class ReleaseHealth {
                         + lastAbort(view);
     }
 
-    private String noReplica(ReleaseView view) {
-        return NodeCodes.STANDBY + " this node is on standby, and reaches no node of the active release "
-                + ReleaseLedger.name(view.ledger().active());
+    /** Returns why a standby without a replica serves nothing. Unless a switch is due, that needs an operator. */
+    String noReplica(ReleaseView view) {
+        long active = view.ledger().active();
+        String text = NodeCodes.STANDBY + " this node is on standby, and reaches no node of the active release "
+                + labels.describe(active);
+        return group.desired(view) != active ? text : text + ". Start that build, with the same files, on any voter. If it is lost, deploy one new build"
+                + " on all remaining voters";
     }
 
     private static String lastAbort(ReleaseView view) {
@@ -254,16 +263,16 @@ final class ReleaseHealth {
 
     private String withoutBase(ReleaseLedger ledger, Switch pending) {
         String reason = replay.obstacle();
-        return NodeCodes.SWITCH_WAITS + " the switch to release " + ReleaseLedger.name(pending.target())
-                + " waits for a node of release " + ReleaseLedger.name(ledger.active())
+        return NodeCodes.SWITCH_WAITS + " the switch to release " + labels.describe(pending.target())
+                + " waits for a node of release " + labels.describe(ledger.active())
                 + ", because no snapshot here or on a reachable member covers its writes up to index "
                 + pending.lastCommand() + (reason == null ? "" : ", and " + reason)
                 + ". Start the previous build on one node, as 'kubectl rollout undo' does."
                 + " 'muster release force' replays these writes with the new code instead";
     }
 
-    private static String failedTrial(long release, String node, String problem) {
-        return NodeCodes.TRIAL_FAILED + " release " + ReleaseLedger.name(release) + " on node '" + node
+    private String failedTrial(long release, String node, String problem) {
+return NodeCodes.TRIAL_FAILED + " release " + labels.describe(release) + " on node '" + node
                 + "' cannot take the state: " + problem;
     }
 
@@ -290,8 +299,7 @@ final class ReleaseHealth {
                         each.getValue().release(),
                         ReleasedGroup.nameOf(view, each.getKey()),
                         each.getValue().problem()))
-                .findFirst()
-                .orElse(null);
+                .findFirst().orElse(standby.warning(view));
     }
 
     /**
@@ -305,8 +313,11 @@ final class ReleaseHealth {
             String waits = waitsFor(view);
             if (waits != null) {
                 return waits;
-            }
-            return NodeCodes.STANDBY + " "
+}
+if (ledger.pending() == null && group.replicas().isEmpty()) {
+return noReplica(view);
+}
+return NodeCodes.STANDBY + " "
                     + (ledger.pending() != null
                             ? "the group is switching to another release"
                             : "the leader is on standby, and has not found a node of the active release to lead");

@@ -20,6 +20,7 @@ final class ReleaseLog {
 
     private final ReleasedGroup group;
     private final ReleaseHealth health;
+private final ReleaseLabels labels;
     private long seal;
     private long sealedAt;
     private long resolved;
@@ -29,7 +30,8 @@ final class ReleaseLog {
     private boolean warnedOfSeeds;
     private @Nullable String warning;
 
-    ReleaseLog(ReleasedGroup group, ReleaseHealth health) {
+    ReleaseLog(ReleasedGroup group, ReleaseHealth health, ReleaseLabels labels) {
+this.labels = labels;
         this.group = group;
         this.health = health;
     }
@@ -109,10 +111,10 @@ final class ReleaseLog {
         if (ledger.active() != 0) {
             String role = view.replica()
                     ? "this node applies its writes"
-                    : "this node runs release " + ReleaseLedger.name(group.own()) + " and is on standby";
+                    : "this node runs release " + labels.describe(group.own()) + " and is on standby";
             LOG.log(
                     Level.INFO,
-                    "release " + ReleaseLedger.name(ledger.active()) + " of group " + group.name() + " opened at index "
+                    "release " + labels.describe(ledger.active()) + " of group " + group.name() + " opened at index "
                             + ledger.opened() + (ledger.opened() == resolved ? pause : "") + "; " + role);
         }
     }

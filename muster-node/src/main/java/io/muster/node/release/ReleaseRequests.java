@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 1 release, int wanted            the release of the node, or 0 if it asks for none; then the outline of the
  *                                  wanted release, if the node has it. Earlier versions send and answer neither
+ *                                  If wanted is the negated release of the node, what {@link ReleaseLabels}
+ *                                  encodes takes the place of the outline
  * 2 snapshot, int least index      how earlier versions ask for {@link Resync#answer}
  * </pre>
  */
@@ -50,14 +52,15 @@ final class ReleaseRequests {
     }
 
     /** Answers a request. The caller has already read the operation and the group id from {@code in}. */
-    static CompletableFuture<byte[]> answer(ReleasedGroup group, OutlineFile outlines, int operation, Unpacker in) {
+    static CompletableFuture<byte[]> answer(ReleaseAgent agent, OutlineFile outlines, int operation, Unpacker in) {
+ ReleasedGroup group = agent.group();
         if (operation != RELEASE) {
             return Resync.answer(group, in.integer());
         }
         Packer out = new Packer();
         out.integer(group.asksForReleases() ? group.own() : 0);
         long wanted = in.isAtEnd() ? 0 : in.integer();
-        byte[] outline = wanted == 0 ? null : outlines.get(group.id(), wanted);
+        byte[] outline = wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);
         if (outline != null && outline.length < Requests.BODY_BYTES_MAX - 1024) {
             out.binary(outline);
         }

@@ -106,7 +106,7 @@ public final class Releases {
         }
         String problem = NodeCodes.RELEASES_NOT_IN_FORCE + " muster.release cannot name the code of group " + group
                 + ", because the class file of " + unreadable
-                + " cannot be read. Set the key to the version of your build";
+                + " cannot be read, or its archive cannot be listed." + " Set the key to the version of your build";
         if (key.mode() == ReleaseKey.Mode.ON) {
             throw new DeploymentRejectedException(List.of(problem));
         }
@@ -127,7 +127,7 @@ public final class Releases {
         return agents.values().stream()
                 .filter(agent -> agent.group().id() == id)
                 .findFirst()
-                .map(agent -> ReleaseRequests.answer(agent.group(), outlines, operation, in))
+                .map(agent -> ReleaseRequests.answer(agent, outlines, operation, in))
                 .orElseThrow(() -> new IllegalArgumentException("this node has no such group with releases"));
     }
 

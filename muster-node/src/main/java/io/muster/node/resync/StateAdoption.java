@@ -1,5 +1,6 @@
 package io.muster.node.resync;
 
+import io.muster.node.state.ReleasedState;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codec.msgpack.Packer;
@@ -134,10 +135,14 @@ public final class StateAdoption {
                 throw failure(
                         Reason.CONFLICT,
                         "node " + source + " is on standby, and lacks the latest writes. Name one of " + replicas
-                                + ", or first start the previous build on " + source);
+                                + ", or first start the previous build on " + source + activeRelease());
             }
 
             return replicas;
+        }
+
+        private String activeRelease() {
+            return table.require(group).state() instanceof ReleasedState state ? ", which is release " + state.describeActive() : "";
         }
 
         /**

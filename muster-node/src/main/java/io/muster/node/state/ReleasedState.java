@@ -54,6 +54,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
         /** Returns whether this node asks for releases, and knows of nothing that prevents the first. */
         boolean expectsFirstRelease();
+
+/** Returns the name and the label of a release. */
+String describe(long release);
     }
 
     private final LocalRelease release;
@@ -350,6 +353,12 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     public @Nullable String unready(boolean quorum) {
         return observer == null ? null : observer.unready(quorum);
+    }
+
+    /** Returns the name and the label of the active release. */
+    public String describeActive() {
+        long active = view.ledger().active();
+        return observer == null ? ReleaseLedger.name(active) : observer.describe(active);
     }
 
     public @Nullable String warning() {

@@ -1,5 +1,8 @@
 package io.muster.testing.release;
 
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import io.muster.ApplyContext;
 import io.muster.release.ApplicationCode;
 import io.muster.release.PortableQuery;
@@ -142,6 +145,16 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
     @Override
     public long fingerprint() {
         return build.name().hashCode();
+    }
+
+    @Override
+    public SortedMap<String, Long> files() {
+        return new TreeMap<>(Map.of("Journal.class", 1L, "rules.txt", fingerprint()));
+    }
+
+    @Override
+    public String version() {
+        return build.name();
     }
 
     @Override
