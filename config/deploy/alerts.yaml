@@ -317,6 +317,15 @@ groups:
           summary: "The cluster has refused rows of the outbox. Run 'muster status' for the cause."
           remedy: problems.md#outbox-dead-letters
 
+      - alert: MusterLastingStandby
+        expr: muster_problems{kind="lasting-standby"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sees members that cannot apply writes. Run 'muster release status'."
+          remedy: problems.md#lasting-standby
+
       - alert: MusterNodeWarning
         expr: muster_problems{kind="node-warning"} > 0
         for: 15m

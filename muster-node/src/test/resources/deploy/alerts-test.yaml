@@ -75,6 +75,8 @@ tests:
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="node-warning"}'
         values: 1x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="lasting-standby"}'
+        values: 1x30
       - series: 'muster_relays_stalled{job="stock",instance="n1"}'
         values: 1x30
       - series: 'muster_tasks_not_running{job="stock",instance="n1"}'
@@ -123,6 +125,7 @@ tests:
           - {labels: '{alertname="MusterEntityDeadLetters"}', value: 1}
           - {labels: '{alertname="MusterOutboxDeadLetters"}', value: 1}
           - {labels: '{alertname="MusterNodeWarning"}', value: 1}
+          - {labels: '{alertname="MusterLastingStandby"}', value: 1}
           - {labels: '{alertname="MusterRelayStalled"}', value: 1}
           - {labels: '{alertname="MusterTaskNotRunning"}', value: 1}
           - {labels: '{alertname="MusterWorkAwaitsCode"}', value: 1}
@@ -182,6 +185,8 @@ tests:
       - series: 'muster_problems{job="stock",instance="n1",kind="outbox-dead-letters"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="node-warning"}'
+        values: 0x30
+      - series: 'muster_problems{job="stock",instance="n1",kind="lasting-standby"}'
         values: 0x30
       - series: 'muster_relays_stalled{job="stock",instance="n1"}'
         values: 0x30

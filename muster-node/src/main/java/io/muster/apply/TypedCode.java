@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
 import io.muster.bytecode.ApplicationContent;
@@ -23,8 +24,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The application code of a {@link StateMachine} that declares a {@code codeVersion()}. */
-record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state)
-        implements ApplicationCode {
+record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state, AtomicReference<@Nullable ApplicationContent> scanned) implements ApplicationCode {
+
+TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state) {
+this(machine, name, commands, state, new AtomicReference<>());
+}
+
+/** Returns the application's files. Only the first call walks the code. */
+private ApplicationContent application() {
+ApplicationContent content = scanned.get();
+if (content == null) {
+content = ApplicationContent.ofMachine(machine);
+scanned.set(content);
+}
+return content;
+}
+
     @Override
     public long fingerprint() {
         return Fingerprint.then(ReleaseFingerprint.of(machine), Fingerprint.of(name));
@@ -32,22 +47,22 @@ record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, Mach
 
     @Override
     public long content() {
-        return ApplicationContent.ofMachine(machine).hash();
+        return application().hash();
     }
 
 @Override
 public long formerContent() {
-return ApplicationContent.ofMachine(machine).formerHash();
+return application().formerHash();
 }
 
 @Override
 public SortedMap<String, Long> files() {
-return ApplicationContent.ofMachine(machine).files();
+return application().files();
 }
 
 @Override
 public @Nullable String version() {
-return ApplicationContent.ofMachine(machine).version();
+return application().version();
 }
 
     /** Returns the outline of any state machine. Its {@code codeVersion()} says whether its commands have changed. */

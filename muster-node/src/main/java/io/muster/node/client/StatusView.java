@@ -1,5 +1,7 @@
 package io.muster.node.client;
 
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import java.util.HashSet;
 import java.util.Set;
 import io.muster.ClusterStatus;
@@ -130,7 +132,7 @@ public final class StatusView {
 
     /** Returns the reachable members, including this node if it is a member. */
     List<Member> inContact(PublishedStatus seen, long now) {
-        return members(seen.status(), membership(seen), key -> false, now).stream()
+        return members(seen.status(), membership(seen), key -> false, labels()::of, now).stream()
                 .filter(member -> member.state() != Member.State.UNREACHABLE)
                 .toList();
     }
@@ -195,7 +197,7 @@ public final class StatusView {
                 remote == null ? role : config.client() ? "CLIENT" : "REMOTE",
                 remote == null ? status.term() : remote.commit().term(),
                 remote == null ? leader : leader(seen, now),
-                members(status, seen.members(), state, now),
+                members(status, seen.members(), key -> state.peers().isBehind(key, now), key -> labelsOf(key, state, now), now),
                 Math.max(status.commit(), digest.index()),
                 digest.index(),
                 Math.max(status.durable(), digest.index()),
@@ -248,7 +250,7 @@ public final class StatusView {
         return phase == Phase.RUNNING && !seen.recovered() && seen.remote() == null ? Phase.RECOVERING : phase;
     }
 
-    private List<Member> members(Status status, Membership membership, GroupStateMachine state, long now) {
+    private List<Member> members(Status status, Membership membership, LongPredicate stuck, LongFunction<Set<String>> labelsOf, long now) {
         Map<Long, Status.PeerStatus> known = new HashMap<>();
         status.peers().forEach(peer -> known.put(peer.peer(), peer));
         boolean leads = status.role() == Role.LEADER;
@@ -262,11 +264,10 @@ public final class StatusView {
                     MemberInfo.of(each).id(),
                     address == null ? "" : address,
                     MemberInfo.roleOf(each),
-                    key == self ? Member.State.SELF : state(key, status, peer, state.peers().isBehind(key, now)),
+                    key == self ? Member.State.SELF : state(key, status, peer, stuck.test(key)),
                     match,
                     leads ? Math.max(0, status.last() - match) : -1,
-                    key == self ? 0 : failureDetector.ageMillis(key, now),
-                    labelsOf(key, state, now),
+                    key == self ? 0 : failureDetector.ageMillis(key, now), labelsOf.apply(key),
                     failureDetector.roundTripMicros(key)));
         }
         members.sort(Comparator.comparing(Member::id));

@@ -22,27 +22,18 @@ import java.util.stream.Stream;
 /** Finds the problems in the status of a node's groups. It takes no lock that a stuck group may hold. Thread-safe. */
 final class NodeProblems {
     private static final Pattern BEFORE_CODE = Pattern.compile("[.;] (?=MUSTER-\\d{4} )");
-    private static final Map<String, ProblemKind> KINDS = Map.of(
-            NodeCodes.DIVERGED,
-            ProblemKind.FORK,
-            NodeCodes.REPLAYED_BY_CHANGED_CODE,
-            ProblemKind.FORK,
-            NodeCodes.TRIAL_FAILED,
-            ProblemKind.SWITCH_WAITING,
-            NodeCodes.SWITCH_WAITS,
-            ProblemKind.SWITCH_WAITING,
-            NodeCodes.DISK_NEARLY_FULL,
-            ProblemKind.BUDGET_FILLING,
-            NodeCodes.SNAPSHOTS_FAIL,
-            ProblemKind.SNAPSHOT_FAILING,
-            NodeCodes.CREDENTIALS_NOT_RELOADED,
-            ProblemKind.CREDENTIALS_EXPIRING,
-            NodeCodes.CERTIFICATE_EXPIRES,
-            ProblemKind.CREDENTIALS_EXPIRING,
-            NodeCodes.FILE_NOT_RELOADED,
-            ProblemKind.CREDENTIALS_EXPIRING,
-            NodeCodes.TICKET_NOT_VALID,
-            ProblemKind.CREDENTIALS_EXPIRING);
+    private static final Map<String, ProblemKind> KINDS = Map.ofEntries(
+            Map.entry(NodeCodes.DIVERGED, ProblemKind.FORK),
+            Map.entry(NodeCodes.REPLAYED_BY_CHANGED_CODE, ProblemKind.FORK),
+            Map.entry(NodeCodes.TRIAL_FAILED, ProblemKind.SWITCH_WAITING),
+            Map.entry(NodeCodes.SWITCH_WAITS, ProblemKind.SWITCH_WAITING),
+            Map.entry(NodeCodes.LASTING_STANDBY, ProblemKind.LASTING_STANDBY),
+Map.entry(NodeCodes.DISK_NEARLY_FULL, ProblemKind.BUDGET_FILLING),
+            Map.entry(NodeCodes.SNAPSHOTS_FAIL, ProblemKind.SNAPSHOT_FAILING),
+            Map.entry(NodeCodes.CREDENTIALS_NOT_RELOADED, ProblemKind.CREDENTIALS_EXPIRING),
+            Map.entry(NodeCodes.CERTIFICATE_EXPIRES, ProblemKind.CREDENTIALS_EXPIRING),
+            Map.entry(NodeCodes.FILE_NOT_RELOADED, ProblemKind.CREDENTIALS_EXPIRING),
+            Map.entry(NodeCodes.TICKET_NOT_VALID, ProblemKind.CREDENTIALS_EXPIRING));
 
     private final MusterNode node;
     private final Supplier<Optional<String>> unready;
@@ -152,7 +143,7 @@ final class NodeProblems {
                 ProblemKind kind = KINDS.getOrDefault(message.split(" ", 2)[0], ProblemKind.NODE_WARNING);
                 // Only these kinds name the group. The others concern the node, and every group's status repeats them.
                 boolean ofGroup = kind == ProblemKind.FORK
-                        || kind == ProblemKind.SWITCH_WAITING
+                        || kind == ProblemKind.SWITCH_WAITING || kind == ProblemKind.LASTING_STANDBY
                         || kind == ProblemKind.SNAPSHOT_FAILING;
                 found.add(kind.onNode(group.nodeId(), ofGroup ? group.group() : "", message));
             }

@@ -15,6 +15,7 @@ public enum ProblemKind {
     TASK_NOT_RUNNING("Task not running", true),
     STUCK_WORK("Stuck work", true),
     WRONG_CLOCK("Wrong clock", true),
+    LASTING_STANDBY("Lasting standby", false),
     BUDGET_FILLING("Budget filling", false),
     SNAPSHOT_FAILING("Snapshot failing", false),
     BACKUP_FAILING("Backup failing", false),
