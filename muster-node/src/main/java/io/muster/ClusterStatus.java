@@ -108,11 +108,14 @@ public record ClusterStatus(
     public int failuresTolerated() {
         List<Member> voters = members.stream().filter(Member::voter).toList();
         List<Member> sound = voters.stream()
-                .filter(voter -> voter.state() == Member.State.SYNCED || (voter.state() == Member.State.SELF && lagMillis <= 5_000))
+                .filter(voter -> voter.state() == Member.State.SYNCED
+                        || (voter.state() == Member.State.SELF && lagMillis <= 5_000))
                 .toList();
         int spare = sound.size() - (voters.size() / 2 + 1);
         if (voters.stream().anyMatch(voter -> voter.hasLabel(Member.STANDBY_LABEL))) {
-            long applying = sound.stream().filter(voter -> voter.role() != Member.Role.WITNESS && !voter.hasLabel(Member.STANDBY_LABEL)).count();
+            long applying = sound.stream()
+                    .filter(voter -> voter.role() != Member.Role.WITNESS && !voter.hasLabel(Member.STANDBY_LABEL))
+                    .count();
             spare = Math.min(spare, (int) applying - 1);
         }
         return Math.max(0, spare);

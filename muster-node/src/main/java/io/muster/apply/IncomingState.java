@@ -1,18 +1,18 @@
 package io.muster.apply;
 
-import java.util.ArrayList;
 import io.muster.codec.state.Baseline;
-import io.muster.release.ChunkBuffer;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import io.muster.raft.Payload;
+import io.muster.release.ChunkBuffer;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
 import io.muster.release.SwitchStage;
 import io.muster.release.Trial;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that a switch brings to this node's release: its chunks from the log, and what has been loaded from them
@@ -90,7 +90,8 @@ final class IncomingState {
         Switch pending = Objects.requireNonNull(ledger.pending());
         // Skip the load in a new cluster: it has no state to take over, and its application should see no restore.
         if (unused && takeover(List.of()).holdsAlready(ChunkBuffer.read(base, onProgress))) {
-            loaded = new StateTakeover.Outcome(state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
+            loaded = new StateTakeover.Outcome(
+                    state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
             return;
         }
         if (ledger.preparation() != null && copy == null) {

@@ -1,7 +1,5 @@
 package io.muster.apply;
 
-import java.util.Objects;
-import io.muster.release.SwitchStage;
 import io.muster.ApplyContext;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -13,10 +11,12 @@ import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
+import io.muster.release.SwitchStage;
 import io.muster.release.Trial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ public final class ReleaseTracker {
 
     ReleaseTracker(ReplicatedState state, @Nullable LocalRelease local) {
         this.state = state;
- this.incoming = new IncomingState(state);
+        this.incoming = new IncomingState(state);
         this.local = local;
     }
 
@@ -76,7 +76,7 @@ public final class ReleaseTracker {
     /** Returns the outcome of loading the base of the pending switch, or null if this node has not loaded it. */
     public @Nullable Trial loadedBase() {
         StateTakeover.Outcome base = incoming.loaded();
-return base == null ? null : base.trial();
+        return base == null ? null : base.trial();
     }
 
     /** Returns the outcome of this standby's last trial with a state of the active release, or null. */
@@ -117,9 +117,9 @@ return base == null ? null : base.trial();
      */
     public boolean takeHandler() {
         boolean free = !replica && incoming.loaded() == null;
- if (free) {
- incoming.forgetCopy();
-}
+        if (free) {
+            incoming.forgetCopy();
+        }
         return free;
     }
 
@@ -208,7 +208,10 @@ return base == null ? null : base.trial();
     private void follow(ReleaseEntry next, Entry entry) throws IOException {
         Switch before = ledger.pending();
         Preparation preparation = ledger.preparation();
-        if (before != null && ledger.stage() == SwitchStage.HAS_BASE && next.equals(new ReleaseEntry.Open(before.seal())) && runs(before.target())) {
+        if (before != null
+                && ledger.stage() == SwitchStage.HAS_BASE
+                && next.equals(new ReleaseEntry.Open(before.seal()))
+                && runs(before.target())) {
             // If a version without first states opens the release, each node keeps its own.
             loadBase(before);
         }
@@ -219,7 +222,8 @@ return base == null ? null : base.trial();
         } else if (ledger.pending() == null) {
             end(before);
         }
-        boolean progressed = !Objects.equals(ledger.pending(), before) || !Objects.equals(ledger.preparation(), preparation);
+        boolean progressed =
+                !Objects.equals(ledger.pending(), before) || !Objects.equals(ledger.preparation(), preparation);
         if (progressed && next instanceof ReleaseEntry.Chunk chunk) {
             collect(chunk);
         }
@@ -267,7 +271,7 @@ return base == null ? null : base.trial();
         } else if (replica) {
             if (loaded != null) {
                 // Only in the first switch does a replica load a base.
- incoming.undoMigrations();
+                incoming.undoMigrations();
             }
             state.resumeAfter(ended.seal(), ledger.recovery());
         } else if (loaded != null && (!incoming.hasCopy() || loaded.tables() != null)) {

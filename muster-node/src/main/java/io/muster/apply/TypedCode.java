@@ -1,6 +1,5 @@
 package io.muster.apply;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.muster.ApplyContext;
 import io.muster.StateMachine;
 import io.muster.bytecode.ApplicationContent;
@@ -21,24 +20,31 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The application code of a {@link StateMachine} that declares a {@code codeVersion()}. */
-record TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state, AtomicReference<@Nullable ApplicationContent> scanned) implements ApplicationCode {
+record TypedCode(
+        Class<?> machine,
+        String name,
+        TypeCodec<Object> commands,
+        MachineState state,
+        AtomicReference<@Nullable ApplicationContent> scanned)
+        implements ApplicationCode {
 
-TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state) {
-this(machine, name, commands, state, new AtomicReference<>());
-}
+    TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state) {
+        this(machine, name, commands, state, new AtomicReference<>());
+    }
 
-/** Returns the application's files. Only the first call walks the code. */
-private ApplicationContent application() {
-ApplicationContent content = scanned.get();
-if (content == null) {
-content = ApplicationContent.ofMachine(machine);
-scanned.set(content);
-}
-return content;
-}
+    /** Returns the application's files. Only the first call walks the code. */
+    private ApplicationContent application() {
+        ApplicationContent content = scanned.get();
+        if (content == null) {
+            content = ApplicationContent.ofMachine(machine);
+            scanned.set(content);
+        }
+        return content;
+    }
 
     @Override
     public long fingerprint() {
@@ -50,20 +56,20 @@ return content;
         return application().hash();
     }
 
-@Override
-public long formerContent() {
-return application().formerHash();
-}
+    @Override
+    public long formerContent() {
+        return application().formerHash();
+    }
 
-@Override
-public SortedMap<String, Long> files() {
-return application().files();
-}
+    @Override
+    public SortedMap<String, Long> files() {
+        return application().files();
+    }
 
-@Override
-public @Nullable String version() {
-return application().version();
-}
+    @Override
+    public @Nullable String version() {
+        return application().version();
+    }
 
     /** Returns the outline of any state machine. Its {@code codeVersion()} says whether its commands have changed. */
     static CodeOutline outline(

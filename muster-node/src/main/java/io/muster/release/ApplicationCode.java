@@ -1,13 +1,13 @@
 package io.muster.release;
 
-import java.util.Collections;
-import java.util.SortedMap;
 import io.muster.ApplyContext;
 import io.muster.codec.state.Baseline;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**

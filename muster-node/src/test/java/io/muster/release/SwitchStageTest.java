@@ -1,17 +1,18 @@
 package io.muster.release;
 
-import java.util.Arrays;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.nio.file.Files;
-import java.util.HashSet;
-import java.io.IOException;
-import java.util.List;
-import io.muster.codec.msgpack.Packer;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import io.muster.raft.Payload;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.codec.msgpack.Packer;
+import io.muster.raft.Payload;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the ledger against the table of stages in the package comment. */
 class SwitchStageTest {
@@ -45,7 +46,10 @@ class SwitchStageTest {
     /** Returns the entries of a column. With an offset other than 0, they name another switch. */
     private List<ReleaseEntry> entries(String column, long offset) {
         long target = ledger.active() + 1;
-        long begun = offset + (ledger.pending() != null ? ledger.pending().seal() : ledger.preparation() != null ? ledger.preparation().index() : index);
+        long begun = offset
+                + (ledger.pending() != null
+                        ? ledger.pending().seal()
+                        : ledger.preparation() != null ? ledger.preparation().index() : index);
         Payload bytes = Payload.wrap(new byte[1]);
         return switch (column) {
             case "Prepare" -> List.of(new ReleaseEntry.Prepare(ledger.resolved() + offset, target, 1));
@@ -55,7 +59,11 @@ class SwitchStageTest {
             case "Report" -> List.of(new ReleaseEntry.Report(begun, 1, 1));
             case "Open" -> List.of(new ReleaseEntry.Open(begun));
             case "Abort" -> List.of(new ReleaseEntry.Abort(begun, "why"));
-            default -> List.of(new ReleaseEntry.Announce(1, 1, target, ""), new ReleaseEntry.Approve(target), new ReleaseEntry.AcceptLoss(target));
+            default ->
+                List.of(
+                        new ReleaseEntry.Announce(1, 1, target, ""),
+                        new ReleaseEntry.Approve(target),
+                        new ReleaseEntry.AcceptLoss(target));
         };
     }
 

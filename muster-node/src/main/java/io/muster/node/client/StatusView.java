@@ -1,9 +1,5 @@
 package io.muster.node.client;
 
-import java.util.function.LongFunction;
-import java.util.function.LongPredicate;
-import java.util.HashSet;
-import java.util.Set;
 import io.muster.ClusterStatus;
 import io.muster.ClusterStatus.Phase;
 import io.muster.Member;
@@ -31,8 +27,12 @@ import io.muster.raft.Status;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,7 +197,12 @@ public final class StatusView {
                 remote == null ? role : config.client() ? "CLIENT" : "REMOTE",
                 remote == null ? status.term() : remote.commit().term(),
                 remote == null ? leader : leader(seen, now),
-                members(status, seen.members(), key -> state.peers().isBehind(key, now), key -> labelsOf(key, state, now), now),
+                members(
+                        status,
+                        seen.members(),
+                        key -> state.peers().isBehind(key, now),
+                        key -> labelsOf(key, state, now),
+                        now),
                 Math.max(status.commit(), digest.index()),
                 digest.index(),
                 Math.max(status.durable(), digest.index()),
@@ -250,7 +255,8 @@ public final class StatusView {
         return phase == Phase.RUNNING && !seen.recovered() && seen.remote() == null ? Phase.RECOVERING : phase;
     }
 
-    private List<Member> members(Status status, Membership membership, LongPredicate stuck, LongFunction<Set<String>> labelsOf, long now) {
+    private List<Member> members(
+            Status status, Membership membership, LongPredicate stuck, LongFunction<Set<String>> labelsOf, long now) {
         Map<Long, Status.PeerStatus> known = new HashMap<>();
         status.peers().forEach(peer -> known.put(peer.peer(), peer));
         boolean leads = status.role() == Role.LEADER;
@@ -267,7 +273,8 @@ public final class StatusView {
                     key == self ? Member.State.SELF : state(key, status, peer, stuck.test(key)),
                     match,
                     leads ? Math.max(0, status.last() - match) : -1,
-                    key == self ? 0 : failureDetector.ageMillis(key, now), labelsOf.apply(key),
+                    key == self ? 0 : failureDetector.ageMillis(key, now),
+                    labelsOf.apply(key),
                     failureDetector.roundTripMicros(key)));
         }
         members.sort(Comparator.comparing(Member::id));

@@ -1,6 +1,5 @@
 package io.muster.node.release;
 
-import java.nio.charset.StandardCharsets;
 import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.codec.msgpack.Packer;
@@ -15,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -49,7 +49,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final Donor donor;
     private final FirstStateDonor firstState;
     private final ActiveOutline outline;
- private final ReleaseLabels labels;
+    private final ReleaseLabels labels;
     private final SnapshotKeeper snapshots;
     private final ReleaseHealth health;
     private final ReleaseLog log;
@@ -88,7 +88,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.activation = new ReleaseActivation(group);
         this.outline = new ActiveOutline(group, outlines);
         this.labels = new ReleaseLabels(group, outlines);
-TailReplay replay = new TailReplay(group, outline);
+        TailReplay replay = new TailReplay(group, outline);
         this.donor = new Donor(group, replay, process);
         this.firstState = new FirstStateDonor(group, process);
         this.snapshots = new SnapshotKeeper(group);
@@ -109,10 +109,10 @@ TailReplay replay = new TailReplay(group, outline);
     }
 
     ReleaseLabels labels() {
-return labels;
-}
+        return labels;
+    }
 
-Donor donor() {
+    Donor donor() {
         return donor;
     }
 
@@ -156,11 +156,11 @@ Donor donor() {
     }
 
     @Override
-public String describe(long release) {
-return labels.describe(release);
-}
+    public String describe(long release) {
+        return labels.describe(release);
+    }
 
-@Override
+    @Override
     public boolean expectsFirstRelease() {
         return group.asksForReleases() && activation.obstacle() == null;
     }
@@ -192,7 +192,7 @@ return labels.describe(release);
             return true;
         }
         outline.step(view, this::wake);
- labels.step(view, this::wake);
+        labels.step(view, this::wake);
         boolean busy = !ledger.isEmpty() && announce(view);
         if (pending != null) {
             advance(view, pending);

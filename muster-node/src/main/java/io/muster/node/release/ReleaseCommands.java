@@ -85,10 +85,15 @@ public final class ReleaseCommands {
         Switch pending = view.ledger().pending();
         if (pending == null || view.replica() || !group.replicas().isEmpty()) {
             throw refused(Objects.requireNonNullElse(
-                    agent.health().waitsFor(view), "no switch waits for a node of the active release" + (view.replica() || !group.replicas().isEmpty() ? "" : ". " + agent.health().noReplica(view))));
+                    agent.health().waitsFor(view),
+                    "no switch waits for a node of the active release"
+                            + (view.replica() || !group.replicas().isEmpty()
+                                    ? ""
+                                    : ". " + agent.health().noReplica(view))));
         }
         if (pending.target() != group.own()) {
-            throw refused("call a node that runs the next release, " + agent.labels().describe(pending.target()));
+            throw refused(
+                    "call a node that runs the next release, " + agent.labels().describe(pending.target()));
         }
         PassedEntries tail = new PassedEntries(group, view, pending);
         try {

@@ -30,8 +30,8 @@ final class ReleaseHealth {
     private final TailReplay replay;
     private final ReplicaCheck comparison;
     private final TrialAge age;
-private final ReleaseLabels labels;
-private final LastingStandby standby;
+    private final ReleaseLabels labels;
+    private final LastingStandby standby;
     private final Supplier<@Nullable String> obstacle;
 
     // Whether this process has once met the readiness conditions of a rollout. If so, a later switch leaves it ready.
@@ -41,14 +41,19 @@ private final LastingStandby standby;
     private volatile boolean early;
     private volatile boolean stalled;
 
-    ReleaseHealth(ReleasedGroup group, Supplier<@Nullable String> obstacle, ActiveOutline outline, TailReplay replay, ReleaseLabels labels) {
+    ReleaseHealth(
+            ReleasedGroup group,
+            Supplier<@Nullable String> obstacle,
+            ActiveOutline outline,
+            TailReplay replay,
+            ReleaseLabels labels) {
         this.group = group;
         this.outline = outline;
         this.replay = replay;
         this.comparison = new ReplicaCheck(group);
         this.age = new TrialAge(group);
-this.labels = labels;
-this.standby = new LastingStandby(group, labels);
+        this.labels = labels;
+        this.standby = new LastingStandby(group, labels);
         this.obstacle = obstacle;
     }
 
@@ -56,7 +61,7 @@ this.standby = new LastingStandby(group, labels);
     void update(ReleaseView view, long stalledNanos) {
         stalled = stalledNanos > STALLED_NANOS;
         age.update(view);
-standby.update(view);
+        standby.update(view);
         if (!admitted && view.ledger().active() != 0 && whyNotAdmitted(view) == null) {
             admitted = true;
         }
@@ -225,8 +230,10 @@ standby.update(view);
         long active = view.ledger().active();
         String text = NodeCodes.STANDBY + " this node is on standby, and reaches no node of the active release "
                 + labels.describe(active);
-        return group.desired(view) != active ? text : text + ". Start that build, with the same files, on any voter. If it is lost, deploy one new build"
-                + " on all remaining voters";
+        return group.desired(view) != active
+                ? text
+                : text + ". Start that build, with the same files, on any voter. If it is lost, deploy one new build"
+                        + " on all remaining voters";
     }
 
     private static String lastAbort(ReleaseView view) {
@@ -272,7 +279,7 @@ standby.update(view);
     }
 
     private String failedTrial(long release, String node, String problem) {
-return NodeCodes.TRIAL_FAILED + " release " + labels.describe(release) + " on node '" + node
+        return NodeCodes.TRIAL_FAILED + " release " + labels.describe(release) + " on node '" + node
                 + "' cannot take the state: " + problem;
     }
 
@@ -299,7 +306,8 @@ return NodeCodes.TRIAL_FAILED + " release " + labels.describe(release) + " on no
                         each.getValue().release(),
                         ReleasedGroup.nameOf(view, each.getKey()),
                         each.getValue().problem()))
-                .findFirst().orElse(standby.warning(view));
+                .findFirst()
+                .orElse(standby.warning(view));
     }
 
     /**
@@ -313,11 +321,11 @@ return NodeCodes.TRIAL_FAILED + " release " + labels.describe(release) + " on no
             String waits = waitsFor(view);
             if (waits != null) {
                 return waits;
-}
-if (ledger.pending() == null && group.replicas().isEmpty()) {
-return noReplica(view);
-}
-return NodeCodes.STANDBY + " "
+            }
+            if (ledger.pending() == null && group.replicas().isEmpty()) {
+                return noReplica(view);
+            }
+            return NodeCodes.STANDBY + " "
                     + (ledger.pending() != null
                             ? "the group is switching to another release"
                             : "the leader is on standby, and has not found a node of the active release to lead");

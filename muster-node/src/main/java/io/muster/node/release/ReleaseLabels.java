@@ -1,28 +1,28 @@
 package io.muster.node.release;
 
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import io.muster.node.state.ReleaseView;
+import io.muster.release.LocalRelease;
+import io.muster.release.ReleaseEntry;
+import io.muster.release.ReleaseLedger;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import java.util.concurrent.Future;
 import java.util.HashMap;
-import io.muster.release.LocalRelease;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import io.muster.codec.msgpack.Packer;
-import io.muster.release.ReleaseEntry;
-import io.muster.release.ReleaseLedger;
-import io.muster.node.state.ReleaseView;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.stream.Stream;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import io.muster.codec.msgpack.Unpacker;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes releases to people: by a label with the version and the first start, and by the files in which two differ.
@@ -69,7 +69,8 @@ final class ReleaseLabels {
             return start;
         }
         // A slash would make the rest of a message count as a path, which only administrators may see.
-        String shown = version.substring(0, Math.min(version.length(), VERSION_CHARS_MAX)).replace('/', '-');
+        String shown = version.substring(0, Math.min(version.length(), VERSION_CHARS_MAX))
+                .replace('/', '-');
         return ReleaseEntry.text("version " + shown + ", " + start);
     }
 
@@ -100,13 +101,18 @@ final class ReleaseLabels {
     /** Asks for the descriptions that are missing, and forgets those of releases that no member runs. */
     void step(ReleaseView view, Runnable wake) {
         ReleaseLedger ledger = view.ledger();
-        Collection<ReleaseLedger.Announcement> announced = ledger.announcements().values();
+        Collection<ReleaseLedger.Announcement> announced =
+                ledger.announcements().values();
         answers.keySet().retainAll(announced);
         answers.values().removeIf(answer -> answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer));
-        known.keySet().removeIf(release -> release != group.own() && release != ledger.active()
-                && announced.stream().noneMatch(each -> each.release() == release));
+        known.keySet()
+                .removeIf(release -> release != group.own()
+                        && release != ledger.active()
+                        && announced.stream().noneMatch(each -> each.release() == release));
         ledger.announcements().forEach((member, each) -> {
-            if (!known.containsKey(each.release()) && member != group.node().self() && group.node().alive(member)) {
+            if (!known.containsKey(each.release())
+                    && member != group.node().self()
+                    && group.node().alive(member)) {
                 ask(ReleasedGroup.nameOf(view, member), each, wake);
             }
         });

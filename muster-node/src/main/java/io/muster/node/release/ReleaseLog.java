@@ -20,7 +20,7 @@ final class ReleaseLog {
 
     private final ReleasedGroup group;
     private final ReleaseHealth health;
-private final ReleaseLabels labels;
+    private final ReleaseLabels labels;
     private long seal;
     private long sealedAt;
     private long resolved;
@@ -31,7 +31,7 @@ private final ReleaseLabels labels;
     private @Nullable String warning;
 
     ReleaseLog(ReleasedGroup group, ReleaseHealth health, ReleaseLabels labels) {
-this.labels = labels;
+        this.labels = labels;
         this.group = group;
         this.health = health;
     }

@@ -53,14 +53,15 @@ final class ReleaseRequests {
 
     /** Answers a request. The caller has already read the operation and the group id from {@code in}. */
     static CompletableFuture<byte[]> answer(ReleaseAgent agent, OutlineFile outlines, int operation, Unpacker in) {
- ReleasedGroup group = agent.group();
+        ReleasedGroup group = agent.group();
         if (operation != RELEASE) {
             return Resync.answer(group, in.integer());
         }
         Packer out = new Packer();
         out.integer(group.asksForReleases() ? group.own() : 0);
         long wanted = in.isAtEnd() ? 0 : in.integer();
-        byte[] outline = wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);
+        byte[] outline =
+                wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);
         if (outline != null && outline.length < Requests.BODY_BYTES_MAX - 1024) {
             out.binary(outline);
         }

@@ -1,6 +1,5 @@
 package io.muster.node.resync;
 
-import io.muster.node.state.ReleasedState;
 import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codec.msgpack.Packer;
@@ -13,6 +12,7 @@ import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.MemberInfo;
+import io.muster.node.state.ReleasedState;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -142,7 +142,9 @@ public final class StateAdoption {
         }
 
         private String activeRelease() {
-            return table.require(group).state() instanceof ReleasedState state ? ", which is release " + state.describeActive() : "";
+            return table.require(group).state() instanceof ReleasedState state
+                    ? ", which is release " + state.describeActive()
+                    : "";
         }
 
         /**

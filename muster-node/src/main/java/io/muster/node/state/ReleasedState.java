@@ -1,6 +1,5 @@
 package io.muster.node.state;
 
-import io.muster.release.FirstState;
 import io.muster.apply.Applied;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
@@ -14,6 +13,7 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
+import io.muster.release.FirstState;
 import io.muster.release.LocalRelease;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
@@ -55,8 +55,8 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         /** Returns whether this node asks for releases, and knows of nothing that prevents the first. */
         boolean expectsFirstRelease();
 
-/** Returns the name and the label of a release. */
-String describe(long release);
+        /** Returns the name and the label of a release. */
+        String describe(long release);
     }
 
     private final LocalRelease release;
@@ -274,17 +274,24 @@ String describe(long release);
 
     private ReplicaStage stage() {
         ReleaseTracker tracker = tracker();
-        return ReplicaStage.of(tracker.ledger(), tracker.loadedBase() != null, tracker.isReplica(), confirmed, advanced, awaitsFirstState());
+        return ReplicaStage.of(
+                tracker.ledger(),
+                tracker.loadedBase() != null,
+                tracker.isReplica(),
+                confirmed,
+                advanced,
+                awaitsFirstState());
     }
 
     /** Refuses a query unless this node is a replica and its applied commands cannot be dropped any more. */
     @Override
     void checkReadable(boolean local) {
-        boolean readable = switch (stage()) {
-            case SERVING -> true;
-            case OWN_FIRST_STATE -> lastIndex() <= 1 || (local && !firstStatesDiffer());
-            case BASE_LOADED, STANDBY, UNCONFIRMED -> false;
-        };
+        boolean readable =
+                switch (stage()) {
+                    case SERVING -> true;
+                    case OWN_FIRST_STATE -> lastIndex() <= 1 || (local && !firstStatesDiffer());
+                    case BASE_LOADED, STANDBY, UNCONFIRMED -> false;
+                };
         if (!readable) {
             throw new NoLocalStateException();
         }

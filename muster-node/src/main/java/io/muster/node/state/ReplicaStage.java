@@ -25,7 +25,12 @@ enum ReplicaStage {
      * @param advanced whether the state holds more than the snapshot with which this process started
      */
     static ReplicaStage of(
-            ReleaseLedger ledger, boolean baseLoaded, boolean replica, boolean confirmed, boolean advanced, boolean ownFirstState) {
+            ReleaseLedger ledger,
+            boolean baseLoaded,
+            boolean replica,
+            boolean confirmed,
+            boolean advanced,
+            boolean ownFirstState) {
         if (baseLoaded || !replica) {
             return baseLoaded ? BASE_LOADED : STANDBY;
         }

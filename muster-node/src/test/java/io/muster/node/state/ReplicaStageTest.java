@@ -1,13 +1,14 @@
 package io.muster.node.state;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.raft.Payload;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.SwitchStage;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the stage of a node for each stage of the log and each set of facts. */
 class ReplicaStageTest {
@@ -38,6 +39,14 @@ class ReplicaStageTest {
         }
 
         assertEquals(log, ledger.stage());
-        assertEquals(expected, ReplicaStage.of(ledger, facts.contains("base"), facts.contains("replica"), facts.contains("confirmed"), facts.contains("advanced"), facts.contains("first")));
+        assertEquals(
+                expected,
+                ReplicaStage.of(
+                        ledger,
+                        facts.contains("base"),
+                        facts.contains("replica"),
+                        facts.contains("confirmed"),
+                        facts.contains("advanced"),
+                        facts.contains("first")));
     }
 }

@@ -1,8 +1,5 @@
 package io.muster.testing.release;
 
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import io.muster.ApplyContext;
 import io.muster.release.ApplicationCode;
 import io.muster.release.PortableQuery;
@@ -15,6 +12,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /** A state that lists every write with the build that applied it, so that a test can tell which history it is. */

@@ -1,16 +1,17 @@
 package io.muster.testing.release;
 
-import org.junit.jupiter.api.AfterEach;
-import java.time.Duration;
-import java.util.List;
-import io.muster.ServiceException;
-import io.muster.testing.SimNodes;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import static io.muster.testing.release.JournalCluster.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static io.muster.testing.release.JournalCluster.GROUP;
+
+import io.muster.ServiceException;
+import io.muster.testing.SimNodes;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** What the status says of nodes that stay on standby, and whether its remedies work. */
 @Tag("slow")
@@ -48,7 +49,8 @@ class StandbyScenarioTest {
         sim.runFor(Duration.ofSeconds(10));
         for (String id : SURVIVORS) {
             String reason = sim.node(id).glance(GROUP).reason();
-            assertTrue(reason.matches(".*version C, first started on n3 at 2.*Start that build.*one new build.*"), reason);
+            assertTrue(
+                    reason.matches(".*version C, first started on n3 at 2.*Start that build.*one new build.*"), reason);
         }
     }
 

@@ -371,20 +371,20 @@ public final class BeanStateMachine
             return classes.content().hash();
         }
 
-@Override
-public long formerContent() {
-return classes.content().formerHash();
-}
+        @Override
+        public long formerContent() {
+            return classes.content().formerHash();
+        }
 
-@Override
-public SortedMap<String, Long> files() {
-return classes.content().files();
-}
+        @Override
+        public SortedMap<String, Long> files() {
+            return classes.content().files();
+        }
 
-@Override
-public @Nullable String version() {
-return classes.content().version();
-}
+        @Override
+        public @Nullable String version() {
+            return classes.content().version();
+        }
 
         @Override
         public @Nullable String unreadable() {

@@ -28,7 +28,7 @@ final class NodeProblems {
             Map.entry(NodeCodes.TRIAL_FAILED, ProblemKind.SWITCH_WAITING),
             Map.entry(NodeCodes.SWITCH_WAITS, ProblemKind.SWITCH_WAITING),
             Map.entry(NodeCodes.LASTING_STANDBY, ProblemKind.LASTING_STANDBY),
-Map.entry(NodeCodes.DISK_NEARLY_FULL, ProblemKind.BUDGET_FILLING),
+            Map.entry(NodeCodes.DISK_NEARLY_FULL, ProblemKind.BUDGET_FILLING),
             Map.entry(NodeCodes.SNAPSHOTS_FAIL, ProblemKind.SNAPSHOT_FAILING),
             Map.entry(NodeCodes.CREDENTIALS_NOT_RELOADED, ProblemKind.CREDENTIALS_EXPIRING),
             Map.entry(NodeCodes.CERTIFICATE_EXPIRES, ProblemKind.CREDENTIALS_EXPIRING),
@@ -143,7 +143,8 @@ Map.entry(NodeCodes.DISK_NEARLY_FULL, ProblemKind.BUDGET_FILLING),
                 ProblemKind kind = KINDS.getOrDefault(message.split(" ", 2)[0], ProblemKind.NODE_WARNING);
                 // Only these kinds name the group. The others concern the node, and every group's status repeats them.
                 boolean ofGroup = kind == ProblemKind.FORK
-                        || kind == ProblemKind.SWITCH_WAITING || kind == ProblemKind.LASTING_STANDBY
+                        || kind == ProblemKind.SWITCH_WAITING
+                        || kind == ProblemKind.LASTING_STANDBY
                         || kind == ProblemKind.SNAPSHOT_FAILING;
                 found.add(kind.onNode(group.nodeId(), ofGroup ? group.group() : "", message));
             }
