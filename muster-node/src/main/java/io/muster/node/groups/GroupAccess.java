@@ -11,6 +11,7 @@ import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyTask;
 import io.muster.node.state.Capture;
 import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReleasedState;
 import io.muster.raft.Entry;
 import io.muster.raft.Membership;
 import io.muster.raft.Role;
@@ -66,6 +67,11 @@ public class GroupAccess {
 
     public GroupStateMachine state() {
         return local.state();
+    }
+
+    /** Returns the name and the label of the active release, or null if the group cannot have releases. */
+    public @Nullable String activeRelease() {
+        return state() instanceof ReleasedState released ? released.describeActive() : null;
     }
 
     public long now() {

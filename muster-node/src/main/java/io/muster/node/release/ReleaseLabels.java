@@ -13,8 +13,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -147,7 +147,7 @@ final class ReleaseLabels {
     /** Names the files in which some releases differ from one. The text is empty if none is known. */
     String differences(long release, Collection<Long> others) {
         Description one = known.get(release);
-        SortedSet<String> names = new TreeSet<>();
+        Set<String> names = new TreeSet<>();
         for (long each : others) {
             Description other = known.get(each);
             if (one != null && other != null) {

@@ -12,7 +12,6 @@ import io.muster.node.groups.GroupAccess;
 import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.MemberInfo;
-import io.muster.node.state.ReleasedState;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -142,9 +141,8 @@ public final class StateAdoption {
         }
 
         private String activeRelease() {
-            return table.require(group).state() instanceof ReleasedState state
-                    ? ", which is release " + state.describeActive()
-                    : "";
+            String release = new GroupAccess(table.require(group), node).activeRelease();
+            return release == null ? "" : ", which is release " + release;
         }
 
         /**
