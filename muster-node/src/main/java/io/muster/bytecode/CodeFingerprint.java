@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 /**
  * Hashes the class files that the code of a workflow, or of replicated beans, can reach. Equal fingerprints mean that
@@ -34,6 +35,7 @@ public final class CodeFingerprint {
     };
 
     private final List<Class<?>> roots;
+    private final BiPredicate<Class<?>, Class<?>> belongsTo;
     private final Map<Class<?>, List<Class<?>>> producers;
     private final List<Class<?>> implementations;
     private final ArrayDeque<Class<?>> own = new ArrayDeque<>();
@@ -45,8 +47,12 @@ public final class CodeFingerprint {
     private record Summary(long checksum, List<String> references) {}
 
     private CodeFingerprint(
-            List<Class<?>> roots, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
+            List<Class<?>> roots,
+            BiPredicate<Class<?>, Class<?>> belongsTo,
+            Collection<Class<?>> implementations,
+            Map<Class<?>, List<Class<?>>> producers) {
         this.roots = roots;
+        this.belongsTo = belongsTo;
         this.producers = producers;
         this.implementations = implementations.stream()
                 .sorted(Comparator.comparing(Class::getName))
@@ -59,7 +65,8 @@ public final class CodeFingerprint {
      * @param implementations classes that the code reaches if it reaches one of their supertypes, such as all beans
      */
     public static long of(Class<?> workflow, Collection<Class<?>> implementations) {
-        return new CodeFingerprint(List.of(workflow), implementations, Map.of()).run(LIBRARIES_MAX);
+        return new CodeFingerprint(List.of(workflow), Classes::sameSource, implementations, Map.of())
+                .run(LIBRARIES_MAX);
     }
 
     /**
@@ -70,7 +77,9 @@ public final class CodeFingerprint {
      */
     public static long of(
             List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
-        return new CodeFingerprint(beans, implementations, producers).run(LIBRARIES_OF_BEANS_MAX);
+        // The libraries in an uber-jar count as libraries, or the walk would load all of Muster.
+        return new CodeFingerprint(beans, Classes::sameApplication, implementations, producers)
+                .run(LIBRARIES_OF_BEANS_MAX);
     }
 
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
@@ -140,7 +149,7 @@ public final class CodeFingerprint {
     }
 
     private boolean isOwn(Class<?> type) {
-        return roots.stream().anyMatch(root -> Classes.sameSource(type, root));
+        return roots.stream().anyMatch(root -> belongsTo.test(type, root));
     }
 
     private static boolean isMarker(Class<?> type) {
@@ -148,7 +157,7 @@ public final class CodeFingerprint {
     }
 
     /**
-     * Returns whether a class is part of Muster's API. The walk omits such classes unless they are shaded in, because
+     * Returns whether a class is part of Muster's API. The walk omits such classes unless they count as own, because
      * an upgrade of Muster changes no argument.
      */
     private static boolean isOfMuster(Class<?> type) {

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.replica;
 
 import io.muster.bytecode.ApplicationContent;
+import io.muster.bytecode.Classes;
 import io.muster.bytecode.CodeFingerprint;
 import io.muster.bytecode.MethodFingerprints;
 import io.muster.bytecode.OwnClasses;
@@ -63,7 +64,7 @@ public final class BeanCode {
         this.roots = beans.stream().<Class<?>>map(ReplicatedBean::javaClass).toList();
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
             Class<?> owner = bean.getBeanClass();
-            if (owner != null && (isOfApplication(owner) || !sameSource(owner, BeanCode.class))) {
+            if (owner != null && (isOfApplication(owner) || !isOfMuster(owner))) {
                 implementations.add(owner);
                 bean.getTypes().forEach(type -> addProducer(type, owner));
             }
@@ -81,7 +82,14 @@ public final class BeanCode {
     }
 
     private boolean isOfApplication(Class<?> type) {
-        return roots.stream().anyMatch(root -> sameSource(root, type));
+        return roots.stream()
+                .anyMatch(root -> sameSource(root, type)
+                        && (!sameSource(root, BeanCode.class) || Classes.sameApplication(type, root)));
+    }
+
+    /** The name decides in an uber-jar, where all classes have one source. */
+    private static boolean isOfMuster(Class<?> type) {
+        return sameSource(type, BeanCode.class) && type.getName().startsWith("io.muster.");
     }
 
     private static boolean sameSource(Class<?> one, Class<?> other) {
