@@ -48,6 +48,19 @@ class GeneratedDeploymentsTest {
         System.out.println(EDITS + " edits: " + outcomes);
     }
 
+    @Test
+    void anOpenWriteIsNotReplayedByAnotherBuild() throws Exception {
+        ShopBuilds builds = new ShopBuilds(directory);
+        random = new SplittableRandom(1);
+        try (ShopBuild old = builds.build(ShopEdition.FIRST);
+                ShopBuild next = builds.build(ShopEdition.FIRST.with(Edit.PRODUCER));
+                ShopCluster cluster = create(1, old)) {
+            crashing = cluster;
+            crash(old, next, Edit.PRODUCER);
+        }
+        assertEquals(Map.of("crash stopped", 1, "restart served", 1), outcomes);
+    }
+
     private void run(ShopBuilds builds, long seed, int edits) throws Exception {
         random = new SplittableRandom(seed);
         ShopBuild old = builds.build(ShopEdition.FIRST);
