@@ -291,7 +291,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
     }
 
     private void standBy(ReleaseView view) {
-        if (!view.announced() || !health.maySeal(view)) {
+        // A brief absence of the replicas, as after a pause of this process, does not replace the approval.
+        if (!view.announced() || !health.maySeal(view) || (health.awaitsApproval(view) != null && !areReplicasGone())) {
             return;
         }
         if (!health.prepares(view) || areReplicasGone()) {

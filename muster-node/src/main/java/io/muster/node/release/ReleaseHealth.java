@@ -152,7 +152,9 @@ final class ReleaseHealth {
                         && comparison.hasPassed(view));
     }
 
-    private @Nullable String awaitsApproval(ReleaseView view) {
+    /** Returns why the switch to this node's release needs an operator's approval, or null. */
+    @Nullable
+    String awaitsApproval(ReleaseView view) {
         return !pausesTooLong(view) || view.ledger().isApproved(group.own())
                 ? null
                 : NodeCodes.SWITCH_WAITS + " the switch to release " + ReleaseLedger.name(group.own())
