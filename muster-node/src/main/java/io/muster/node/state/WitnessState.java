@@ -88,7 +88,7 @@ public final class WitnessState extends GroupStateMachine {
     }
 
     @Override
-    public <T extends @Nullable Object> T read(Supplier<T> query, long nanos) {
+    public <T extends @Nullable Object> T read(Supplier<T> query, long nanos, boolean local) {
         throw new NotReadyException(
                 Phase.RUNNING, "this node is a witness and holds no state; read on another node", null);
     }
