@@ -196,8 +196,14 @@ class ChangedBuildTest {
         byte[] snapshot = save(new Rows(), rows -> rows.row = new Row());
 
         assertRefused("RandomRow.token", () -> trial(new RandomRows(), snapshot));
-        assertRefused("DatedRow.day", () -> trial(new DatedRows(), snapshot));
         assertRefused("RandomRecord.token", () -> trial(new RandomRecords(), snapshot));
         assertEquals(List.of(), trial(new ReplayableRows(), snapshot));
+    }
+
+    @Test
+    void theClassFileShowsThatANewMemberReadsTheClock() {
+        byte[] snapshot = save(new Rows(), rows -> rows.row = new Row());
+
+        assertRefused("DatedRow.day", () -> trial(new DatedRows(), snapshot));
     }
 }

@@ -59,6 +59,12 @@ final class MutantLoader extends ClassLoader {
         }
     }
 
+    /** Supplies the class files of the other modules' tests, which the codec reads. */
+    @Override
+    protected URL findResource(String name) {
+        return name.endsWith(".class") ? more.getResource(name) : null;
+    }
+
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         if (!name.startsWith(OURS)) {
