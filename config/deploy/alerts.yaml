@@ -257,7 +257,7 @@ groups:
 
       - alert: MusterStuckWork
         expr: max by (job) (muster_problems{kind="stuck-work"}) > 0
-        for: 2m
+        for: 1m
         labels:
           severity: critical
         annotations:
@@ -298,6 +298,25 @@ groups:
         annotations:
           summary: "Workflows or jobs have failed. Run 'muster status' for the cause."
           remedy: problems.md#failed-work
+
+      # The alerts for listed failures keep firing while an old one is open, so they hide a new one.
+      - alert: MusterNewFailure
+        expr: >
+          sum by (job) (increase(muster_work_failures_total[5m])) > 0
+          or sum by (job) (increase(muster_workflow_failures_dropped_total[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Work has failed or was dropped in the last five minutes. Run 'muster status' for the cause."
+          remedy: problems.md#failed-work
+
+      - alert: MusterNewOutboxDeadLetter
+        expr: max by (job) (delta(muster_problems{kind="outbox-dead-letters"}[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The cluster has refused a further row of the outbox. Run 'muster status' for the cause."
+          remedy: problems.md#outbox-dead-letters
 
       - alert: MusterEntityDeadLetters
         expr: max by (job) (muster_problems{kind="entity-dead-letters"}) > 0

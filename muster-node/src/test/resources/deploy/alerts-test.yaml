@@ -72,7 +72,9 @@ tests:
       - series: 'muster_problems{job="stock",instance="n1",kind="entity-dead-letters"}'
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="outbox-dead-letters"}'
-        values: 1x30
+        values: 1+1x30
+      - series: 'muster_work_failures_total{job="stock",instance="n1"}'
+        values: 7+1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="node-warning"}'
         values: 1x30
       - series: 'muster_problems{job="stock",instance="n1",kind="lasting-standby"}'
@@ -119,6 +121,8 @@ tests:
           - {labels: '{alertname="MusterParkedWork"}', value: 1}
           - {labels: '{alertname="MusterFailedWork"}', value: 1}
           - {labels: '{alertname="MusterStuckWork"}', value: 1}
+          - {labels: '{alertname="MusterNewFailure"}', value: 1}
+          - {labels: '{alertname="MusterNewOutboxDeadLetter"}', value: 1}
           - {labels: '{alertname="MusterWrongClock"}', value: 1}
           - {labels: '{alertname="MusterFailureDropped"}', value: 1}
           - {labels: '{alertname="MusterCompensationSkipped"}', value: 1}
@@ -174,6 +178,8 @@ tests:
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="stuck-work"}'
         values: 0x30
+      - series: 'muster_work_failures_total{job="stock",instance="n1"}'
+        values: 7x30
       - series: 'muster_problems{job="stock",instance="n1",kind="wrong-clock"}'
         values: 0x30
       - series: 'muster_problems{job="stock",instance="n1",kind="failure-dropped"}'

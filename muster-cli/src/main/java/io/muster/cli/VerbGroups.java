@@ -19,7 +19,8 @@ final class VerbGroups {
             new Group("Cluster", "members release rolling-restart transfer drain shards placement weight labels"),
             new Group("Data", "backup snapshot compact verify log sql-ahead"),
             new Group("Other", ""),
-            new Group("Dangerous, because they can discard data", "restore repair adopt void unsafe-new-cluster"));
+            new Group(
+                    "Dangerous, because they can discard data", "clock restore repair adopt void unsafe-new-cluster"));
 
     private record Group(String title, String names) {
         List<String> verbs() {

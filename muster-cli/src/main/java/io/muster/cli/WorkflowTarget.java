@@ -1,11 +1,13 @@
 package io.muster.cli;
 
 import io.muster.service.management.ManagementException;
+import io.muster.service.management.WorkflowOperations;
 import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowSearch;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -36,7 +38,9 @@ final class WorkflowTarget extends WorkflowFilter {
         }
     }
 
-    void apply(CommonOptions cli, WorkflowSearch.Action action, String result, BiConsumer<String, String> toOne)
+    /** Applies an action, or deletes if {@code action} is null. */
+    void apply(
+            CommonOptions cli, WorkflowSearch.@Nullable Action action, String result, BiConsumer<String, String> toOne)
             throws InterruptedException {
         WorkflowSearch search = search();
         String oneType = name;
@@ -51,15 +55,18 @@ final class WorkflowTarget extends WorkflowFilter {
         }
     }
 
-    private void applyToAll(CommonOptions cli, WorkflowSearch.Action action, WorkflowSearch search)
+    private void applyToAll(CommonOptions cli, WorkflowSearch.@Nullable Action action, WorkflowSearch search)
             throws InterruptedException {
-        WorkflowSearch.Progress sum = cli.client()
-                .workflowOperations()
-                .applyToAll(action, search.withLimit(dryRun ? 1000 : 100), all, dryRun, progress -> {
-                    if (!progress.cursor().isEmpty()) {
-                        cli.output.note(describe(action, progress) + "; continuing with --after=" + progress.cursor());
-                    }
-                });
+        Consumer<WorkflowSearch.Progress> report = progress -> {
+            if (!progress.cursor().isEmpty()) {
+                cli.output.note(describe(action, progress) + "; continuing with --after=" + progress.cursor());
+            }
+        };
+        WorkflowOperations operations = cli.client().workflowOperations();
+        WorkflowSearch pages = search.withLimit(dryRun ? 1000 : 100);
+        WorkflowSearch.Progress sum = action == null
+                ? operations.deleteAll(pages, all, dryRun, report)
+                : operations.applyToAll(action, pages, all, dryRun, report);
         cli.output.either(sum, () -> {
             for (String example : sum.examples()) {
                 cli.output.line(example);
@@ -102,8 +109,9 @@ final class WorkflowTarget extends WorkflowFilter {
         return dryRun && key != null && !all && search().equals(WorkflowSearch.ALL);
     }
 
-    private String describe(WorkflowSearch.Action action, WorkflowSearch.Progress sum) {
-        return action.name().toLowerCase(Locale.ROOT) + ": " + sum.matched() + " matched, "
+    private String describe(WorkflowSearch.@Nullable Action action, WorkflowSearch.Progress sum) {
+        return (action == null ? "delete" : action.name().toLowerCase(Locale.ROOT)) + ": " + sum.matched()
+                + " matched, "
                 + (dryRun ? "none changed in this dry run" : sum.changed() + " changed, " + sum.refused() + " refused");
     }
 }

@@ -169,6 +169,15 @@ final class WorkflowVerbs extends WorkflowMessageVerbs implements Runnable {
                 .cancelWorkflow(name, key));
     }
 
+    @Command(name = "delete", description = "Deletes closed executions, so that their keys are free.")
+    void delete(@Mixin WorkflowTarget target) throws InterruptedException {
+        if (target.name == null) {
+            refuseEarlyFilter();
+        }
+        target.apply(cli, null, "the execution is deleted", (name, key) -> operations()
+                .delete(name, key));
+    }
+
     @Command(name = "terminate", description = "Ends executions without compensations.")
     void terminate(
             @Mixin WorkflowTarget target,

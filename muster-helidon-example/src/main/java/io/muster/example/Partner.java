@@ -9,10 +9,12 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,8 @@ public class Partner {
     private static final String BROKEN = "partner-broken";
 
     private static final String SILENT = "partner-silent";
+    private static final String HANGING = "partner-hanging";
+    private static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(30);
     private static final String REQUESTS = "partner-requests/";
 
     private final KvStore store;
@@ -40,6 +44,14 @@ public class Partner {
     public Response breakDown() {
         store.put(BROKEN, "true");
         return Rest.json(200, "broken", true);
+    }
+
+    /** Makes every call wait for its client's timeout of 30 seconds, and then fail. */
+    @POST
+    @Path("/hang")
+    public Response hang() {
+        store.put(HANGING, "true");
+        return Rest.json(200, "hangs", true);
     }
 
     /** Makes the partner take each charge of an invoice, and lose its answer. */
@@ -88,14 +100,28 @@ public class Partner {
     public Response repair() {
         store.delete(BROKEN);
         store.delete(SILENT);
+        store.delete(HANGING);
         return Rest.json(200, "broken", false);
     }
 
     /** Fails like a client of a real partner while this one is broken. */
     void connect() {
+        awaitAnswer();
         if (isSet(BROKEN)) {
             throw new IllegalStateException(
                     "the payment partner did not take the charge", new ConnectException("Connection refused"));
+        }
+    }
+
+    /** Times out like a client of a real partner while this one hangs. */
+    void awaitAnswer() {
+        if (isSet(HANGING)) {
+            try {
+                Thread.sleep(CLIENT_TIMEOUT);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            throw new UncheckedIOException(new SocketTimeoutException("the partner did not answer within 30 s"));
         }
     }
 

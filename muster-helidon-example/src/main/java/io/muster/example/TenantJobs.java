@@ -11,6 +11,7 @@ import java.io.IOException;
 @ApplicationScoped
 public class TenantJobs {
     private final Sink sink;
+    private final Partner partner;
     private final ActivityContext attempt;
 
     /** The argument of the mail job. */
@@ -21,7 +22,8 @@ public class TenantJobs {
 
     /** Creates the bean with the injected sink. */
     @Inject
-    public TenantJobs(Sink sink, ActivityContext attempt) {
+    public TenantJobs(Sink sink, Partner partner, ActivityContext attempt) {
+        this.partner = partner;
         this.sink = sink;
         this.attempt = attempt;
     }
@@ -34,7 +36,13 @@ public class TenantJobs {
     /** The limits of the queue are in {@code microprofile-config.properties}. */
     @Job(name = "sync", queue = "partner", retries = 5)
     void syncItem(Item item) throws IOException {
+        partner.awaitAnswer();
         send("sync", item.tenant(), item.number());
+    }
+
+    @Job(name = "refresh", retries = 5)
+    void refresh(String tenant) throws IOException {
+        send("refresh", tenant, 0);
     }
 
     @Job(name = "report", retries = 2)

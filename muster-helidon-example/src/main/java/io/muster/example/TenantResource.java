@@ -75,6 +75,20 @@ public class TenantResource {
                         .count());
     }
 
+    /** Refreshes the tenant's data after a change. A burst of changes costs one run, and the last is never missed. */
+    @POST
+    @Path("/refresh")
+    public Response refresh(@PathParam("tenant") String tenant) {
+        var job = Rest.checked(() -> jobs.of(TenantJobs::refresh)
+                .enqueue(
+                        tenant,
+                        tenant,
+                        optionsOf(tenant)
+                                .withDelay(Duration.ofSeconds(2))
+                                .withIfClosed(StartOptions.IfClosed.REPLACE)));
+        return Rest.json(202, "created", job.created());
+    }
+
     /** Creates or updates the tenant's report schedule from the body's {@code cron} and optional {@code zone}. */
     @PUT
     @Path("/report")

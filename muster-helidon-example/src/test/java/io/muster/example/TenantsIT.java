@@ -64,6 +64,11 @@ class TenantsIT {
                             && !values(sink, "big", "report").isEmpty());
             assertTrue(values(sink, "big", "sync").size() < 300, "the small tenant has waited for the whole backlog");
 
+            Await.until(
+                    "a refresh is enqueued",
+                    TIMEOUT,
+                    () -> http.post("/tenants/small/refresh", JSON, "", "").code() == 202);
+
             cluster.nodes().forEach(NodeProcess::kill);
             long killed = System.currentTimeMillis();
             cluster.nodes().forEach(NodeProcess::start);
@@ -73,6 +78,7 @@ class TenantsIT {
                     TIMEOUT,
                     () -> values(sink, "big", "sync").size() == 300
                             && !values(sink, "small", "mail").isEmpty()
+                            && !values(sink, "small", "refresh").isEmpty()
                             && values(sink, "big", "report").last() > killed + 5000);
             SortedSet<Long> reports = values(sink, "big", "report");
             assertEquals((reports.last() - reports.first()) / 1000 + 1, reports.size(), "an occurrence is missing");

@@ -117,7 +117,6 @@ public final class Envelope {
      * @param bulk whether the bytes hold several commands
      * @param grows whether the key may take the table beyond {@link ApplyLimits#keyBytes()}
      * @param secret the group's new secret, or null
-     * @param setsTime whether {@code millis} replaces a later log time
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Command(
@@ -128,8 +127,7 @@ public final class Envelope {
             byte[] bytes,
             boolean bulk,
             boolean grows,
-            byte @Nullable [] secret,
-            boolean setsTime) {
+            byte @Nullable [] secret) {
         List<byte[]> commands() {
             return bulk ? BulkFormat.commands(bytes) : List.of(bytes);
         }
@@ -334,16 +332,7 @@ public final class Envelope {
         Key key = (flags & WITH_KEY) != 0 ? key(in) : null;
         byte[] bytes = new byte[in.remaining()];
         in.get(bytes);
-        return new Command(
-                in.getLong(TIME),
-                id,
-                ack,
-                key,
-                bytes,
-                (flags & BULK) != 0,
-                (flags & GROWS) != 0,
-                secret,
-                (flags & SETS_TIME) != 0);
+        return new Command(in.getLong(TIME), id, ack, key, bytes, (flags & BULK) != 0, (flags & GROWS) != 0, secret);
     }
 
     /**
@@ -367,6 +356,10 @@ public final class Envelope {
                 .put(secret)
                 .put(FLAGS, (byte) (envelope[FLAGS] | SECRET))
                 .array();
+    }
+
+    static boolean setsTime(Payload envelope) {
+        return (envelope.asBuffer().get(FLAGS) & SETS_TIME) != 0;
     }
 
     /** Returns a copy of a COMMAND envelope whose time replaces a later log time. Earlier versions halt at it. */

@@ -364,7 +364,7 @@ public final class ReplicatedState {
     private Applied applyCommand(Entry entry) {
         Envelope.Command command = checked == null ? Envelope.decodeCommand(entry.payload()) : checked;
         checked = null;
-        if (command.setsTime() && command.millis() < logMillis) {
+        if (command.millis() < logMillis && Envelope.setsTime(entry.payload())) {
             keys.extend(command.millis() - logMillis);
             logMillis = command.millis();
         }

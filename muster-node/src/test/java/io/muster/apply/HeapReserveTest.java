@@ -42,7 +42,7 @@ class HeapReserveTest {
             CommandRunner runner = new CommandRunner(handler);
             try {
                 runner.run(
-                        new Envelope.Command(0, id, 0, null, new byte[1], false, false, null, false),
+                        new Envelope.Command(0, id, 0, null, new byte[1], false, false, null),
                         new EntryContext(1, 1, "g", 0, 0, id));
             } catch (Error e) {
                 System.out.println(runner.failure(new Entry(1, 1, EntryKind.COMMAND, Payload.EMPTY), e));

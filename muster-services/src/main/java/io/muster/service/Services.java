@@ -147,7 +147,7 @@ public final class Services implements AutoCloseable {
         if (shards == null) {
             List<ShardPart<?, ?, ?>> parts = new ArrayList<>();
             parts.add(Inboxes.PART);
-            parts.addAll(WorkflowModule.parts(closedWorkflows));
+            parts.addAll(WorkflowModule.parts(closedWorkflows, stalls.outcomes()));
             shards = new ShardModule(config, parts, stalls);
         }
         return shards;

@@ -192,6 +192,15 @@ class OldServicesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip"})
+    void anOldFailureKeepsItsTimeAndItsRetention(String archive) throws Exception {
+        unpack(archive);
+        try (ReleasedLevel5 shard = new ReleasedLevel5(root, false)) {
+            shard.expire();
+        }
+    }
+
     private void unpack(String archive) throws IOException {
         Archives.unpack(archive, root);
         try (InputStream in = Files.newInputStream(root.resolve(ServicesRecorder.FACTS))) {

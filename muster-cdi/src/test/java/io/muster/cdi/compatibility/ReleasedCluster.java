@@ -52,6 +52,8 @@ final class ReleasedCluster implements AutoCloseable {
     private static MusterNode.Builder configured() {
         return MusterNode.builder()
                 .preset(Preset.TESTING)
+                // The tests move the clocks on purpose.
+                .property("muster.clock.step-wait", "1ms")
                 .host("127.0.0.1")
                 .electionTimeout(Duration.ofSeconds(1))
                 .heartbeatInterval(Duration.ofMillis(100))

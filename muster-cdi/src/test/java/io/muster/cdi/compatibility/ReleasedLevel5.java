@@ -8,11 +8,11 @@ import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
-import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.testing.process.Await;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,9 +28,9 @@ final class ReleasedLevel5 implements AutoCloseable {
 
     record Invoice(boolean fails) implements WorkflowCode<String, String> {
         @Override
-        public String run(String input, WorkflowContext wf) {
+        public String run(String input, WorkflowContext wf) throws IOException {
             if (fails) {
-                throw new WorkflowFailure("declined");
+                throw new IOException("declined");
             }
             return "paid " + input;
         }
@@ -71,6 +71,28 @@ final class ReleasedLevel5 implements AutoCloseable {
                         .anyMatch(problem -> problem.is(ProblemKind.FAILURE_DROPPED)
                                 && problem.count() == 1
                                 && problem.example().startsWith("dropped at 2026-01-01T00:10")));
+    }
+
+    /** Checks that the kept failure stays listed for 14 days from its end, and is then listed as dropped. */
+    void expire() {
+        ReleasedLevel4.awaitLevel(cluster);
+        WorkflowHandle<String> kept = node.workflows().handle(Invoice.class, "kept");
+        Instant ended = kept.describe().updated();
+        assertEquals("2025-12-30T00:10", ended.toString().substring(0, 16));
+        ShiftedClock.set(ended.plus(Duration.ofDays(14)).minusSeconds(600));
+        Await.until(
+                "only the kept failure is listed",
+                TIMEOUT,
+                () -> !lists(ProblemKind.FAILURE_DROPPED) && lists(ProblemKind.FAILED_WORK));
+        ShiftedClock.set(ended.plus(Duration.ofDays(14)));
+        Await.until(
+                "it is dropped",
+                TIMEOUT,
+                () -> lists(ProblemKind.FAILURE_DROPPED) && kept.find().isEmpty());
+    }
+
+    private boolean lists(ProblemKind kind) {
+        return node.unwrap(ProblemMonitor.class).view().problems().stream().anyMatch(problem -> problem.is(kind));
     }
 
     /** Checks the dropped failure, and repairs the kept one. */

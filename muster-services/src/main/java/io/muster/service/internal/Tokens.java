@@ -20,4 +20,9 @@ public final class Tokens {
         last.set(Math.max(last.value() + 1, context.time().toEpochMilli() * PER_MILLISECOND));
         return last.value();
     }
+
+    /** Returns the log time at which a token was issued, in milliseconds. */
+    public static long timeOf(long token) {
+        return token / PER_MILLISECOND;
+    }
 }

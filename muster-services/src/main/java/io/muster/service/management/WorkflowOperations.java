@@ -217,6 +217,26 @@ public final class WorkflowOperations {
             boolean dryRun,
             Consumer<WorkflowSearch.Progress> onProgress)
             throws InterruptedException {
+        return onAllPages(action.name(), search, all, dryRun, onProgress);
+    }
+
+    /**
+     * Deletes all closed executions that a search finds, like {@link #applyToAll}. A search by at most a type and a
+     * state also removes the matching dropped failures and skipped compensations from the list of problems.
+     */
+    public WorkflowSearch.Progress deleteAll(
+            WorkflowSearch search, boolean all, boolean dryRun, Consumer<WorkflowSearch.Progress> onProgress)
+            throws InterruptedException {
+        return onAllPages("DELETE", search, all, dryRun, onProgress);
+    }
+
+    private WorkflowSearch.Progress onAllPages(
+            String action,
+            WorkflowSearch search,
+            boolean all,
+            boolean dryRun,
+            Consumer<WorkflowSearch.Progress> onProgress)
+            throws InterruptedException {
         WorkflowSearch.Progress sum = new WorkflowSearch.Progress(0, 0, 0, List.of(), search.cursor());
         do {
             sum = sum.plus(applyToPage(

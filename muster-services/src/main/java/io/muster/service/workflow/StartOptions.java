@@ -41,7 +41,12 @@ public final class StartOptions {
         KEEP,
         /** It fails with the reason {@code CLOSED}. */
         REFUSE,
-        /** It deletes that execution and starts a new one. Repeating the call may therefore start yet another. */
+        /**
+         * It deletes that execution and starts a new one. Repeating the call may therefore start yet another.
+         *
+         * <p>For a job, each call is followed by a run that begins after it. The call merges with a job that still
+         * waits. If the job has begun, one further job replaces it when it ends.
+         */
         REPLACE,
         /** It acts as {@link #KEEP} if that execution has completed, and otherwise as {@link #REPLACE}. */
         REPLACE_UNLESS_COMPLETED

@@ -3,8 +3,8 @@ package io.muster.service.workflow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An expected failure. Thrown by workflow code, it fails the execution after its compensations. Thrown by an activity,
- * it fails the step without a retry.
+ * An expected failure. Thrown by workflow code, it fails the execution after its compensations. That is a business
+ * outcome, which is not listed as a problem. Thrown by an activity or a job, it fails the step without a retry.
  */
 public class WorkflowFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -28,12 +28,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Work whose partner is down for a random selection of kinds. What stays blocked is listed within a minute of the last
- * fault, and leaves the list when it moves. Nothing else is listed.
+ * Work whose partner is down for a random selection of kinds. What stays blocked is listed within one or two minutes
+ * of the last fault, and leaves the list when it moves. Nothing else is listed.
  */
 final class BlockedWorkload implements Workload {
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -47,7 +48,11 @@ final class BlockedWorkload implements Workload {
         FAILING_STEP("delivery"),
         HANGING_CALL("entity scale"),
         CONSUMER("consumer parcels/printer"),
-        SCHEDULE("schedule pickup");
+        SCHEDULE("schedule pickup"),
+        SLOW_FAILURE(Holders.SLOW),
+        HELD_QUEUE(Holders.QUEUE),
+        HELD_SCHEDULE(Holders.SCHEDULE),
+        HELD_LOCK(Holders.LOCK);
 
         private final String subject;
 
@@ -93,6 +98,8 @@ final class BlockedWorkload implements Workload {
     private final Tally tally;
     private final Set<Work> blocked = EnumSet.noneOf(Work.class);
     private final Map<String, List<AutoCloseable>> registrations = new TreeMap<>();
+    private final Holders holders =
+            new Holders(subject -> blocked.stream().anyMatch(work -> work.subject.equals(subject)));
     private MixedCluster cluster;
     private boolean drawn;
 
@@ -118,7 +125,13 @@ final class BlockedWorkload implements Workload {
     }
 
     @Override
+    public Map<String, String> configuration() {
+        return Holders.CONFIGURATION;
+    }
+
+    @Override
     public void install(Services services) {
+        holders.install(services);
         Host host = services.node().host();
         for (String job : List.of("refused", "unanswered")) {
             services.jobs()
@@ -151,6 +164,7 @@ final class BlockedWorkload implements Workload {
     @Override
     public void prepare(MixedCluster started) {
         cluster = started;
+        holders.prepare(cluster.on("n1"));
     }
 
     @Override
@@ -165,6 +179,7 @@ final class BlockedWorkload implements Workload {
             services.workflows().start(Delivery.class, id, id);
             services.entities().of(Scale.class).ref(id).tell(Scale::weigh);
             parcels(services).publish(id);
+            holders.send(services, id);
         };
     }
 
@@ -178,10 +193,15 @@ final class BlockedWorkload implements Workload {
 
     @Override
     public void verify(Services services) {
+        holders.release(services);
+        if (blocked.contains(Work.HELD_LOCK)) {
+            holders.blockLock(services, cluster.on(cluster.clients().getFirst()));
+        }
         awaitListed(services, Set.of());
         blocked.forEach(work -> tally.count("blocked: " + work));
         for (Work work : List.copyOf(blocked)) {
             blocked.remove(work);
+            holders.release(services);
             awaitListed(services, Set.of(work.subject));
         }
     }
@@ -193,13 +213,19 @@ final class BlockedWorkload implements Workload {
         for (Set<String> found = listed(services); !found.equals(expected); found = listed(services)) {
             String finding = "blocked: " + expected + ", listed: " + found;
             assertTrue(found.stream().allMatch(each -> expected.contains(each) || leaving.contains(each)), finding);
-            assertTrue(cluster.sim().now().compareTo(end) < 0, "after a minute, " + finding);
+            // Slow failures take two timeouts to show, and holders are examined only every few seconds.
+            boolean onlySlow = expected.containsAll(found)
+                    && expected.stream()
+                            .filter(Predicate.not(found::contains))
+                            .allMatch(Set.of(Holders.SLOW, Holders.QUEUE, Holders.SCHEDULE)::contains);
+            assertTrue(cluster.sim().now().compareTo(onlySlow ? end.plus(MINUTE) : end) < 0, "too late, " + finding);
             cluster.sim().runFor(Duration.ofSeconds(2));
         }
     }
 
     @Override
     public void retire(Services services) throws Exception {
+        holders.retire(services);
         for (List<AutoCloseable> ofNode : registrations.values()) {
             for (AutoCloseable registration : ofNode) {
                 registration.close();

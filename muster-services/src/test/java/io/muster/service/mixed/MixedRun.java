@@ -102,11 +102,13 @@ final class MixedRun {
     }
 
     private static String command(long seed, List<Workload> workloads) {
-        String test = workloads.getFirst() instanceof EvictionWorkload
-                ? "fullShardsEvict"
-                : workloads.getFirst() instanceof BlockedWorkload
-                        ? "blockedWorkIsListed"
-                        : "allServicesKeepTheirPromises";
+        String test = workloads.getFirst() instanceof ClockWorkload
+                ? "workKeepsItsTimes"
+                : workloads.getFirst() instanceof EvictionWorkload
+                        ? "fullShardsEvict"
+                        : workloads.getFirst() instanceof BlockedWorkload
+                                ? "blockedWorkIsListed"
+                                : "allServicesKeepTheirPromises";
         return command(seed).replace("allServicesKeepTheirPromises", test);
     }
 

@@ -132,6 +132,17 @@ class MixedRunTest {
 
     @Test
     @Tag("deep")
+    void workKeepsItsTimesUnderFaults() {
+        Tally tally = new Tally();
+        long[] seeds = Arrays.copyOf(seeds(), Math.min(seeds().length, 6));
+        for (long seed : seeds) {
+            MixedRun.run(seed, List.of(new ClockWorkload(seed, tally), new TransferWorkload(Keys.SENT, tally)), tally);
+        }
+        assertTrue(seeds.length < 4 || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("clock")));
+    }
+
+    @Test
+    @Tag("deep")
     void theOracleOfTransfersFailsWithoutIdempotencyKeys() {
         assertFails(new TransferWorkload(Keys.OMITTED, new Tally()), "the entries of account");
     }

@@ -11,6 +11,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.internal.problems.Causes;
+import io.muster.service.internal.problems.NewFailures;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.internal.stalls.Stall;
@@ -68,6 +69,16 @@ final class EntityWorker implements PartWorker {
         this.direct = new DirectCalls(this);
         this.nested = new NestedCalls(this);
         leader.watchStalls(EntityWorker::failingCalls);
+    }
+
+    private void report(Inboxes.Dead dead) {
+        NewFailures.counter(leader.node()).increment();
+        if (dead.expired()) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    ServiceCodes.FAILURE_DROPPED + " dropped the dead letter " + dead.id() + " for " + dead.to()
+                            + ", which was not requeued within 14 days");
+        }
     }
 
     private static List<Stall> failingCalls(Inboxes inboxes, long now) {
@@ -141,6 +152,10 @@ final class EntityWorker implements PartWorker {
     public void notice(Object notice) {
         if (notice instanceof Inboxes.StateDeleted deleted) {
             change(() -> Optional.ofNullable(find(deleted.of())).ifPresent(Activation::outdate));
+            return;
+        }
+        if (notice instanceof Inboxes.Dead dead) {
+            report(dead);
             return;
         }
         Address address = (Address) notice;

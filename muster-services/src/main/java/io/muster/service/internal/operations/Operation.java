@@ -104,6 +104,9 @@ public enum Operation {
     EVENTS(read("events", "after type", "Streams this node's events for a minute; honors Last-Event-ID.")),
     OPENAPI(read("openapi.json", "", "Returns this description.")),
     LOCKS(read("locks", "after limit", "Lists the held locks, semaphores and elections by name.")),
+    LOCKS_REVOKE(
+            change("locks/revoke", "name! fencingToken!", "Ends one hold on a lock, so that its next waiter gets it.")
+                    .verb("the hold on %s with token %s has ended")),
     SINGLETONS(read("singletons", "", "Lists the running singletons.")),
     TASKS(read("tasks", "", "Lists the singletons, schedules and durable consumers, also those that no node runs.")),
     TASKS_FORGET(change("tasks/forget", "kind! name!", "Removes a singleton or schedule that no node declares.")),
@@ -165,12 +168,11 @@ public enum Operation {
             "Continues a failed or parked execution from its failed step, or from a slot.")),
     WORKFLOWS_RESTART(change("workflows/restart", "type! key!", "Runs a closed or parked execution again from the top.")
             .verb("the execution is restarted")),
-    WORKFLOWS_DELETE(change("workflows/delete", "type! key!", "Deletes a closed execution, so that its key is free.")
-            .verb("the execution is deleted")),
+    WORKFLOWS_DELETE(change("workflows/delete", "type! key!", "Deletes a closed execution, so that its key is free.")),
     WORKFLOWS_APPLY(change(
             "workflows/apply",
             "action! dryRun all cause " + Declaration.FILTER,
-            "Retries, cancels or terminates the executions on one page of a search.")),
+            "Retries, cancels, terminates or deletes the executions on one page of a search.")),
     WORKFLOWS_START(change(
             "workflows/start",
             "type! key! " + Declaration.START + " signal value valueType idempotencyKey",

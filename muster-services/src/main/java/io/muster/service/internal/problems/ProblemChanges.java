@@ -18,6 +18,9 @@ public final class ProblemChanges {
     /** The most problems of one kind that are tracked. It limits the posts if their causes keep changing. */
     private static final int TRACKED_PER_KIND = 100;
 
+    /** How soon failed work is posted again when there is more of it. */
+    private static final Duration REPOST_AFTER = Duration.ofMinutes(5);
+
     private final String node;
     private final long lastingNanos;
     private final Map<List<String>, Tracked> tracked = new LinkedHashMap<>();
@@ -25,7 +28,8 @@ public final class ProblemChanges {
     /** A problem that has begun, or has been solved. */
     public record Change(Problem problem, boolean solved) {}
 
-    private record Tracked(Problem problem, long firstSeen, long lastSeen, boolean posted) {}
+    private record Tracked(
+            Problem problem, long firstSeen, long lastSeen, boolean posted, long toldCount, long toldAt) {}
 
     /**
      * Creates the tracker for a node. {@code lasting} is how long a problem must be present or absent before it is
@@ -50,8 +54,11 @@ public final class ProblemChanges {
             if (!tracked.containsKey(problem.identity()) && trackedOfKind(problem) >= TRACKED_PER_KIND) {
                 continue;
             }
-            Tracked known = tracked.getOrDefault(problem.identity(), new Tracked(problem, now, now, false));
-            boolean due = !known.posted()
+            Tracked known = tracked.getOrDefault(problem.identity(), new Tracked(problem, now, now, false, 0, now));
+            boolean grown = !problem.critical()
+                    && problem.count() > known.toldCount()
+                    && now - known.toldAt() >= REPOST_AFTER.toNanos();
+            boolean due = (!known.posted() || grown)
                     && now - known.firstSeen() >= lastingNanos
                     && isPoster(problem, view.posters())
                     && (now - known.firstSeen() >= PlannedStops.RESTART.toNanos() || !expected.test(problem));
@@ -60,7 +67,13 @@ public final class ProblemChanges {
             }
             tracked.put(
                     problem.identity(),
-                    new Tracked(problem.withoutExample(), known.firstSeen(), now, known.posted() || due));
+                    new Tracked(
+                            problem.withoutExample(),
+                            known.firstSeen(),
+                            now,
+                            known.posted() || due,
+                            due ? problem.count() : Math.min(problem.count(), known.toldCount()),
+                            due ? now : known.toldAt()));
         }
         tracked.values().removeIf(known -> {
             boolean solved =
@@ -84,7 +97,8 @@ public final class ProblemChanges {
         view.problems()
                 .forEach(problem -> tracked.computeIfPresent(
                         problem.identity(),
-                        (same, known) -> new Tracked(known.problem(), known.firstSeen(), known.lastSeen(), false)));
+                        (same, known) -> new Tracked(
+                                known.problem(), known.firstSeen(), known.lastSeen(), false, 0, known.toldAt())));
     }
 
     /**

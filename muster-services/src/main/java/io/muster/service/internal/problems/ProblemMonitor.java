@@ -62,6 +62,8 @@ public final class ProblemMonitor {
             MusterNode node, boolean posts, Supplier<Optional<String>> unready, List<ProblemSource> sources) {
         ProblemMonitor monitor = new ProblemMonitor(node, posts, new NodeProblems(node, unready), sources);
         monitor.add(ClockProblems.start(node));
+        // The series must exist before the first failure, or Prometheus sees no increase.
+        NewFailures.counter(node).add(0);
         node.listen(monitor.status::hear);
         node.requests().serve(TOPIC, body -> new CompletableFuture<byte[]>()
                 .completeAsync(() -> monitor.answer(body), task -> node.host().start("muster-problems", task)));

@@ -2,20 +2,26 @@ package io.muster.service.internal.stalls;
 
 import io.muster.Host;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.Waits;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the progress of one piece of work on this node. While the work is due, it is reported as a {@link Stall}.
  * Thread-safe.
  */
 public final class DueWork implements TimerDriver.Progress {
+    private static final ThreadLocal<DueWork> OF_THREAD = new ThreadLocal<>();
+
     private final Set<DueWork> due;
     private final Host host;
     private final WorkKind kind;
     private final String subject;
     private volatile long since;
     private boolean closed;
+    private volatile @Nullable Supplier<Duration> sinceSuccess;
     private volatile Reason reason = new Reason("", "", false);
 
     private record Reason(String cause, String example, boolean refused) {}
@@ -30,6 +36,7 @@ public final class DueWork implements TimerDriver.Progress {
     /** Records that the work is due, unless it already is. The cause is reported if the work makes no progress. */
     @Override
     public void begin(String cause, String example) {
+        OF_THREAD.set(this);
         if (!due.contains(this)) {
             heldUp(cause, example);
         }
@@ -53,6 +60,24 @@ public final class DueWork implements TimerDriver.Progress {
         }
     }
 
+    /** Lets a success of other work of the same kind count as progress. {@code age} returns the time since the last. */
+    public DueWork sharing(Supplier<Duration> age) {
+        sinceSuccess = age;
+        return this;
+    }
+
+    /** Records that the work which this thread has begun waits for a rate. That time does not count. */
+    public static void waitsForRate(Duration time) {
+        DueWork work = OF_THREAD.get();
+        if (work != null) {
+            work.postpone(time);
+        }
+    }
+
+    private synchronized void postpone(Duration time) {
+        since += time.toNanos();
+    }
+
     /** Records that the work has made progress and is not finished, which resets the age of its stall. */
     public void progressed() {
         since = host.nanoTime();
@@ -68,12 +93,22 @@ public final class DueWork implements TimerDriver.Progress {
     /** Records that the work is done, or is no longer due. */
     @Override
     public void end() {
+        if (equals(OF_THREAD.get())) {
+            OF_THREAD.remove();
+        }
         due.remove(this);
     }
 
     Stall stall() {
         Reason known = reason;
+        Duration age = Duration.ofNanos(Math.max(0, host.nanoTime() - since));
+        Supplier<Duration> shared = known.refused ? null : sinceSuccess;
         return new Stall(
-                kind, subject, known.cause, known.example, Duration.ofNanos(host.nanoTime() - since), known.refused);
+                kind,
+                subject,
+                known.cause,
+                known.example,
+                shared == null ? age : Waits.min(age, shared.get()),
+                known.refused);
     }
 }

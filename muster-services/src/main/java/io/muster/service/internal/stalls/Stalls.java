@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the stuck work of one node. Each kind of work reports how long it has been due without progress. This class
- * turns a long delay into a problem, a metric and a log line. It is thread-safe.
+ * Finds the stuck work of one node. Each kind of work reports how long it has been due while nothing of its kind has
+ * succeeded. This class turns a long delay into a problem, a metric and a log line. It is thread-safe.
  */
 public final class Stalls implements ProblemSource {
     /** How long work may be refused before it counts as stuck. An election or a backup delays work for less. */
@@ -51,6 +51,7 @@ public final class Stalls implements ProblemSource {
     private final Set<DueWork> due = ConcurrentHashMap.newKeySet();
     private final Map<String, DueWork> relays = new ConcurrentHashMap<>();
     private final List<Supplier<List<Stall>>> sources = new CopyOnWriteArrayList<>();
+    private final Outcomes outcomes = new Outcomes();
     private final WaitingWork waiting = new WaitingWork();
     private final BudgetForecast budgets = new BudgetForecast();
     private volatile @Nullable Started started;
@@ -89,6 +90,11 @@ public final class Stalls implements ProblemSource {
 
     private Started started() {
         return Objects.requireNonNull(started, "the node has not started");
+    }
+
+    /** Returns the latest outcomes of the activities. */
+    public Outcomes outcomes() {
+        return outcomes;
     }
 
     /** Returns the forecast of the budgets whose exhaustion would stop new work. */

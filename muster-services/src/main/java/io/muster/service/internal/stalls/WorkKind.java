@@ -12,6 +12,7 @@ public enum WorkKind {
     CONSUMER,
     SCHEDULE,
     TIMER,
+    LOCK,
     OUTBOX,
     RELAY;
 

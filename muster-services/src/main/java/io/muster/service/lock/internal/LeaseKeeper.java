@@ -191,6 +191,10 @@ final class LeaseKeeper {
             Hold hold = lease.find(request);
             if (hold == null) {
                 group.submit(new LockCommand.Release(lease.id(), request));
+            } else if (token == LockTable.REVOKED) {
+                Driver.LOG.log(Level.WARNING, ServiceCodes.LOCKS_LOST + " an administrator has revoked the " + hold);
+                hold.lose();
+                hold.withdraw();
             } else if (token != 0) {
                 hold.granted().complete(token);
             }

@@ -1,11 +1,14 @@
 package io.muster.service.lock.internal;
 
 import io.muster.Consistency;
+import io.muster.MusterException;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.query.ServiceQuery;
 import io.muster.service.internal.query.Signals;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.LockStatus;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +28,8 @@ final class LockQueries {
     private final ServiceQuery<String, Load> load;
     private final ServiceQuery<Since, Claims> claims;
     private final ServiceQuery<Long, Long> renewals;
+    private final ServiceQuery<String, Boolean> waits;
+    private final BlockedCallers blocked;
 
     record StoredNames(List<String> all) {}
 
@@ -77,11 +82,28 @@ final class LockQueries {
                 since -> claims(table, since),
                 since -> wakeup -> grants.add(since.lease(), wakeup));
         renewals = ServiceQuery.declare(group, "renewals", Long.class, Long.class, table::renewals);
+        blocked = new BlockedCallers(group.host());
+        waits = ServiceQuery.declare(group, "waits", String.class, Boolean.class, blocked::report);
+    }
+
+    BlockedCallers blocked() {
+        return blocked;
+    }
+
+    /** Tells this member, or the leader if this is a client, that a caller still waits for a stored name. */
+    void reportWait(String stored) {
+        try {
+            var unused = waits.peek(stored);
+        } catch (MusterException e) {
+            Driver.LOG.log(Level.DEBUG, () -> "a wait for a lock was not reported: " + e.getMessage());
+        }
     }
 
     private static @Nullable Claims claims(LockTable table, Since since) {
         Map<Long, Long> tokens = table.claimsOf(since.lease());
-        return tokens.values().stream().anyMatch(token -> token > since.token()) ? new Claims(tokens) : null;
+        return tokens.values().stream().anyMatch(token -> token > since.token() || token == LockTable.REVOKED)
+                ? new Claims(tokens)
+                : null;
     }
 
     /** Wakes the clients that wait for a grant. */

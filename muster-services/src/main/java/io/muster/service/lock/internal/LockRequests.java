@@ -37,7 +37,8 @@ final class LockRequests {
      * A request for a lock. It waits in the queue until {@code waitUntil}. The cluster's first answer may take until
      * {@code answerBy}, even if the caller does not wait in the queue.
      */
-    private record Request(String name, int permits, boolean shared, boolean queue, long waitUntil, long answerBy) {}
+    private record Request(
+            String name, int permits, boolean shared, boolean queue, long waitUntil, long answerBy, boolean election) {}
 
     LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockQueries queries, LeaseKeeper keeper) {
         this.group = group;
@@ -46,19 +47,25 @@ final class LockRequests {
         this.host = group.host();
     }
 
-    /** Returns the hold, or empty if others held the lock for the whole wait. */
+    /** Takes part in an election. Returns the hold, or empty if others held the lock for the whole wait. */
     Optional<Hold> acquire(String name, int permits, Duration wait) throws InterruptedException {
-        return acquire(name, permits, false, wait);
+        return acquire(name, permits, false, wait, true);
     }
 
     Optional<Hold> acquire(String name, int permits, boolean shared, Duration wait) throws InterruptedException {
+        return acquire(name, permits, shared, wait, false);
+    }
+
+    private Optional<Hold> acquire(String name, int permits, boolean shared, Duration wait, boolean election)
+            throws InterruptedException {
         Request request = new Request(
                 name,
                 permits,
                 shared,
                 wait.isPositive(),
                 Waits.deadline(host, wait),
-                Waits.deadline(host, Waits.max(wait, group.options().timeout())));
+                Waits.deadline(host, Waits.max(wait, group.options().timeout())),
+                election);
         while (true) {
             host.sleep(Duration.ZERO);
             checkRunning();
@@ -160,6 +167,11 @@ final class LockRequests {
 
     /** Returns whether the claim was granted in time. */
     private boolean await(Request request, Hold hold) throws InterruptedException {
+        while (!request.election()
+                && Waits.left(host, request.waitUntil()).compareTo(BlockedCallers.EVERY) > 0
+                && !Waits.done(host, hold.granted(), BlockedCallers.EVERY)) {
+            queries.reportWait(request.name());
+        }
         if (!Waits.done(host, hold.granted(), Waits.left(host, request.waitUntil()))) {
             return false;
         }

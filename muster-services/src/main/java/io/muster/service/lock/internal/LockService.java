@@ -15,6 +15,8 @@ import io.muster.service.internal.WorkflowThread;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
+import io.muster.service.internal.coordination.LockCommand;
+import io.muster.service.internal.stalls.Stall;
 import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.ClusterReadWriteLock;
 import io.muster.service.lock.Held;
@@ -45,6 +47,7 @@ public final class LockService implements Locks {
 
     private final ServiceGroup<CoordinationCommand, CoordinationReply> group;
     private final LockQueries queries;
+    private final LockTable table;
     private final CallContexts contexts;
     private final Host host;
     private final LeaseKeeper keeper;
@@ -65,6 +68,7 @@ public final class LockService implements Locks {
         this.group = group;
         this.queries = new LockQueries(group, table);
         this.contexts = contexts;
+        this.table = table;
         this.host = group.host();
         this.keeper = new LeaseKeeper(group, queries, ttl);
         this.requests = new LockRequests(group, queries, keeper);
@@ -160,6 +164,16 @@ public final class LockService implements Locks {
     @Override
     public Optional<LockStatus> status(String name) {
         return queries.status(stored(name));
+    }
+
+    /** Returns the locks for which callers have reported a wait to this member. */
+    public List<Stall> stalls() {
+        return queries.blocked().stalls(group, table);
+    }
+
+    /** Ends the hold with a fencing token, and returns whether it existed. Its holder learns of a loss. */
+    public boolean revoke(String name, long token) {
+        return group.call(new LockCommand.Revoke(stored(name), token)) instanceof CoordinationReply.Done;
     }
 
     /** Returns all locks of a namespace. */

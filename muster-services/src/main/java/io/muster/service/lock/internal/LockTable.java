@@ -27,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The replicated leases and their claims. A claim is a request that holds a permit or waits for one. */
 public final class LockTable {
+    /** Stands for the token of a revoked claim, until its node has released it. */
+    static final long REVOKED = -1;
+
     private final Table<Long, LeaseRow> leases;
+    private final Table<ClaimId, Boolean> revoked;
     private final Table<ClaimId, Claim> claims;
     private final Counter arrivals;
     private final Tokens tokens;
@@ -72,6 +76,7 @@ public final class LockTable {
     public LockTable(Tables tables, BiConsumer<String, ApplyContext> onVacated) {
         this.leases = tables.table("leases", Long.class, LeaseRow.class);
         this.claims = tables.table("claims", ClaimId.class, Claim.class);
+        this.revoked = tables.table("revoked", ClaimId.class, Boolean.class);
         this.arrivals = tables.counter("arrivals");
         this.tokens = tables.tokens();
         this.clock = tables.clock();
@@ -118,6 +123,7 @@ public final class LockTable {
                         new LockCommand.Acquire(read.lease(), read.request(), read.name(), 1, read.queue()),
                         true,
                         context);
+            case LockCommand.Revoke revoke -> revoke(revoke, context);
             case LockCommand.Release release -> release(release, context);
         };
     }
@@ -156,6 +162,7 @@ public final class LockTable {
     /** Ends a lease. It removes all of the lease's claims before it grants a permit, so that none of them gets one. */
     private void end(long lease, ApplyContext context) {
         leases.remove(lease);
+        revokedOf(lease).forEach(revoked::remove);
         Set<String> names = new TreeSet<>();
         for (long request : List.copyOf(requestsOf(lease))) {
             names.add(Objects.requireNonNull(claims.remove(new ClaimId(lease, request)))
@@ -190,7 +197,27 @@ public final class LockTable {
         return new CoordinationReply.Claimed(token);
     }
 
+    private CoordinationReply revoke(LockCommand.Revoke revoke, ApplyContext context) {
+        Line line = lines.get(revoke.name());
+        for (ClaimId id : line == null ? List.<ClaimId>of() : line.holding.values()) {
+            if (claims.require(id).token() == revoke.token()) {
+                claims.remove(id);
+                revoked.put(id, true);
+                advance(revoke.name(), context);
+                return done(context);
+            }
+        }
+        return new CoordinationReply.Stale();
+    }
+
+    private List<ClaimId> revokedOf(long lease) {
+        return revoked.rows().keySet().stream()
+                .filter(id -> id.lease() == lease)
+                .toList();
+    }
+
     private CoordinationReply release(LockCommand.Release release, ApplyContext context) {
+        revoked.remove(new ClaimId(release.lease(), release.request()));
         Claim claim = claims.remove(new ClaimId(release.lease(), release.request()));
         if (claim != null) {
             advance(claim.name(), context);
@@ -239,6 +266,7 @@ public final class LockTable {
         requestsOf(lease)
                 .forEach(request -> found.put(
                         request, claims.require(new ClaimId(lease, request)).token()));
+        revokedOf(lease).forEach(id -> found.put(id.request(), REVOKED));
         return found;
     }
 

@@ -17,6 +17,7 @@ import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.RateCommand;
 import io.muster.service.internal.coordination.TaskCommand;
+import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.lock.RateLimiter;
 import io.muster.service.queue.Rate;
 import java.time.Duration;
@@ -87,6 +88,7 @@ final class RateLimiters {
      */
     private void sleep(Duration delay) throws InterruptedException {
         if (delay.isPositive()) {
+            DueWork.waitsForRate(delay);
             Blocking.during(() -> {
                 host.sleep(delay);
                 return true;

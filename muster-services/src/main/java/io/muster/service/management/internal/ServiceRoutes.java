@@ -11,6 +11,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.problems.ClockProblems;
 import io.muster.service.lock.LockStatus;
+import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.ScheduleStatus;
@@ -57,6 +58,7 @@ record ServiceRoutes(Services services) {
                 Route.list(Operation.LOCKS, LockStatus.class, in -> with(Service.LOCKS)
                         .locks()
                         .list(in.text("after"), in.number("limit", 100))),
+                Route.change(Operation.LOCKS_REVOKE, this::revoke),
                 Route.list(Operation.SINGLETONS, LockStatus.class, in -> with(Service.LOCKS)
                         .singletons()
                         .list()),
@@ -74,6 +76,17 @@ record ServiceRoutes(Services services) {
                 Route.change(Operation.SCHEDULES_RESUME, in -> schedules().resume(in.text("name"))),
                 Route.change(Operation.SCHEDULES_DELETE, in -> schedules().delete(in.text("name"))),
                 Route.change(Operation.SCHEDULES_TRIGGER, in -> schedules().trigger(in.text("name"))));
+    }
+
+    private void revoke(Arguments in) {
+        String token = in.text("fencingToken").strip();
+        LockService locks = (LockService) with(Service.LOCKS).locks();
+        if (!token.matches("[1-8]?\\d{1,18}") || !locks.revoke(in.text("name"), Long.parseLong(token))) {
+            throw new Rejection(
+                    404,
+                    "the lock '" + Names.shown(in.text("name"), 80) + "' has no holder with the token '"
+                            + Names.shown(token, 40) + "': list the locks for their tokens");
+        }
     }
 
     private List<Route> topicRoutes() {

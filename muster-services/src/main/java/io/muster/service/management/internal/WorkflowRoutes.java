@@ -4,12 +4,14 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.Services;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.work.internal.WorkflowModule;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RequestRefusedException;
 import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.WorkflowDetails;
 import io.muster.service.workflow.WorkflowExecution;
 import io.muster.service.workflow.WorkflowHandle;
+import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowPage;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.WorkflowSearch;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -33,6 +36,14 @@ record WorkflowRoutes(Supplier<Services> services) {
     /** The codes by which an engine says that it cannot show the data of an execution. */
     private static final Set<String> NO_DETAILS =
             Set.of(ServiceCodes.SHARD_LEVEL_TOO_LOW, ServiceCodes.NOT_ON_TEMPORAL);
+
+    /** The values of the parameter {@code action}. */
+    private enum Bulk {
+        RETRY,
+        CANCEL,
+        TERMINATE,
+        DELETE
+    }
 
     List<Route> routes() {
         return Stream.of(lists(), reads(), repairs(), messages())
@@ -175,8 +186,7 @@ record WorkflowRoutes(Supplier<Services> services) {
     }
 
     private WorkflowSearch.Progress apply(Arguments in) {
-        WorkflowSearch.Action action =
-                in.choice("action", WorkflowSearch.Action.class).orElseThrow();
+        Bulk action = in.choice("action", Bulk.class).orElseThrow();
         WorkflowSearch search = search(in);
         CauseFilter cause = CauseFilter.of(in);
         boolean unfiltered =
@@ -190,8 +200,15 @@ record WorkflowRoutes(Supplier<Services> services) {
                     "the filter is empty, so the action would apply to every execution: give a type, a state, an"
                             + " attribute or a time, or confirm with all=true (--all)");
         }
+        Predicate<WorkflowInfo> only = info -> cause.accepts(services.get(), info);
+        if (action == Bulk.DELETE) {
+            return services.get()
+                    .unwrap(WorkflowModule.class)
+                    .deletePage(
+                            search, cause.cause().isEmpty() ? Optional.empty() : Optional.of(only), in.flag("dryRun"));
+        }
         return ((WorkflowClient) workflows())
-                .applyToPage(action, search, info -> cause.accepts(services.get(), info), in.flag("dryRun"));
+                .applyToPage(WorkflowSearch.Action.valueOf(action.name()), search, only, in.flag("dryRun"));
     }
 
     private WorkflowViews.Started start(Arguments in) {

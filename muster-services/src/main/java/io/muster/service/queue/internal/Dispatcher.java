@@ -93,6 +93,20 @@ final class Dispatcher {
         return free && !eligible.isEmpty() ? eligible.first().waiting.first().id() : null;
     }
 
+    /** Returns whether work waits for the concurrency of the queue. In a paused queue it does not. */
+    boolean isFull() {
+        return limits != null && !eligible.isEmpty() && !within(holders.size(), limits.concurrency(), 0, null);
+    }
+
+    /** Returns whether the work of a queue key waits for the concurrency of that key. */
+    boolean isFull(String name) {
+        Key key = keys.get(name);
+        return limits != null
+                && key != null
+                && !key.waiting.isEmpty()
+                && !within(key.running, limits.keyConcurrency(), 0, null);
+    }
+
     boolean hasTickets(String name) {
         Key key = keys.get(name);
         return key != null && key.hasTickets();

@@ -38,6 +38,12 @@ public final class QueueClient implements Queues {
     private static final ShardQuery<Boolean, QueueNames> NAMES = ShardQuery.of(
             QueueState.PART, "names", Boolean.class, QueueNames.class, (state, none) -> new QueueNames(state.queues()));
 
+    private static final ShardQuery<Claim, HeldSlots> HELD = ShardQuery.of(
+            QueueState.PART, "held", Claim.class, HeldSlots.class, (state, claim) -> state.held(claim.queue()).stream()
+                    .filter(held -> held.key() == null || held.key().equals(claim.key()))
+                    .findFirst()
+                    .orElse(null));
+
     private final PartClient<QueueState, QueueCommand, QueueCommand.Reply> client;
     private final QueueConfig config;
     private final ShardQuery<String, TicketTable.Load> load;
@@ -57,7 +63,7 @@ public final class QueueClient implements Queues {
         this.load = ShardQuery.of(
                 work, "queue-load", String.class, TicketTable.Load.class, (state, queue) -> state.tickets()
                         .load(queue));
-        List.of(SETTINGS, NAMES, load).forEach(client::serve);
+        List.of(SETTINGS, NAMES, HELD, load).forEach(client::serve);
         this.gauges = new QueueGauges(
                 client,
                 load,
@@ -74,6 +80,19 @@ public final class QueueClient implements Queues {
             own.keySet().removeIf(queue -> !home(layout, queue).equals(leader.shard()));
             return new QueueWorker(leader, own);
         });
+    }
+
+    /** Returns the slots for which work waits, of the queues whose home is a local shard. */
+    public List<HeldSlots> heldIn(ShardId home) {
+        return client.examine(home, state -> state.queues().stream()
+                        .flatMap(queue -> state.held(queue).stream())
+                        .toList())
+                .orElse(List.of());
+    }
+
+    /** Returns the slots for which a claim waits, or null if it waits for a rate or the end of a pause. */
+    public @Nullable HeldSlots holding(Claim claim) {
+        return client.read(claim.homeShard(), Consistency.LOCAL, HELD, claim);
     }
 
     /** Ends the thread of the metrics. */

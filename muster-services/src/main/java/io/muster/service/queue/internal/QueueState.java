@@ -333,6 +333,27 @@ public final class QueueState implements PartLogic<QueueCommand, QueueCommand.Re
         return settings.find(queue);
     }
 
+    /** Returns the slots of a queue for which work waits. */
+    List<HeldSlots> held(String queue) {
+        Dispatcher dispatcher = dispatchers.get(queue);
+        if (dispatcher == null) {
+            return List.of();
+        }
+        Map<String, List<TicketId>> byKey = new TreeMap<>();
+        for (TicketId id : dispatcher.holders) {
+            String key = tickets.require(id).claim().key();
+            if (dispatcher.isFull(key)) {
+                byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(id);
+            }
+        }
+        List<HeldSlots> found = new ArrayList<>();
+        byKey.forEach((key, holders) -> found.add(new HeldSlots(queue, key, holders)));
+        if (dispatcher.isFull()) {
+            found.add(new HeldSlots(queue, null, List.copyOf(dispatcher.holders)));
+        }
+        return found;
+    }
+
     /** Returns the queues that are declared or have tickets. */
     List<String> queues() {
         Set<String> names = new TreeSet<>(settings.rows().keySet());

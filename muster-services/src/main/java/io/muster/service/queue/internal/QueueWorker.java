@@ -33,10 +33,7 @@ final class QueueWorker implements PartWorker {
         leader.onEnd(() -> report(Set.of()));
     }
 
-    /**
-     * Reports the given undeclared queues as stalled. A declared queue needs no report: it stalls only because of the
-     * work that holds its permits, and that work reports its own stall.
-     */
+    /** Reports the given undeclared queues as stalled. */
     private synchronized void report(Set<String> queues) {
         Map<String, DueWork> next = new TreeMap<>();
         for (String queue : leader.active() ? queues : Set.<String>of()) {

@@ -48,7 +48,7 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level(CoordinationCommand command) {
-        if (command instanceof TaskCommand.SetClock) {
+        if (command instanceof TaskCommand.SetClock || command instanceof LockCommand.Revoke) {
             return Levels.TIME_OF_DAY;
         }
         if (command instanceof RateCommand.AddPeriod) {

@@ -4,6 +4,7 @@ import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.stalls.Stall;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.lock.internal.Namespace;
+import io.muster.service.schedule.NextRun;
 import io.muster.service.schedule.RunRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +36,7 @@ final class ScheduleStall {
                     Duration.between(Instant.ofEpochMilli(failed.getLast().from()), now)));
         }
         return Optional.ofNullable(registration.runningSince().get())
+                .filter(since -> registration.schedule().nextRun() != NextRun.FROM_END)
                 .flatMap(registration.schedule()::next)
                 .filter(next -> next.isBefore(now))
                 .map(next -> new Stall(

@@ -68,6 +68,7 @@ public final class TaskModule implements ServiceModule, ProblemSource {
                         reading -> Optional.of(new TaskCommand.SetClock(reading)),
                         stalls.timersOf(group)));
         var unused = stalls.watch(running().schedules()::stalls);
+        unused = stalls.watch(locks::stalls);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.problems.WorkCounts;
 import io.muster.service.internal.sql.SqlSteps;
+import io.muster.service.internal.stalls.Outcomes;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.job.StoredSchedules;
 import io.muster.service.job.internal.JobClient;
@@ -21,6 +22,8 @@ import io.muster.service.queue.internal.QueueState;
 import io.muster.service.sharding.internal.ShardModule;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.WorkflowInfo;
+import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.internal.BulkActions;
 import io.muster.service.workflow.internal.EngineChoice;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowClient;
@@ -36,6 +39,8 @@ import io.muster.service.workflow.internal.journal.worker.JournalWorker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The workflows of one node. Their state lives in the shards, so this module has no group of its own. */
@@ -55,12 +60,18 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
             QueueClient queues,
             JobClient jobs,
             StoredScheduleClient schedules,
-            WorkProblems problems) {}
+            WorkProblems problems,
+            HeldWork held) {}
 
     /** Returns the shard parts that hold the state of workflows, queues and stored schedules. */
     public static List<ShardPart<?, ?, ?>> parts(ClosedStore store) {
+        return parts(store, new Outcomes());
+    }
+
+    /** Like the other {@code parts}, and records the outcomes of activities. */
+    public static List<ShardPart<?, ?, ?>> parts(ClosedStore store, Outcomes outcomes) {
         return List.of(
-                JournalState.part(store, new Occurrences()),
+                JournalState.part(store, new Occurrences(), outcomes),
                 QueueState.part((context, target, grants) -> context.send(
                         JournalState.PART,
                         target,
@@ -100,14 +111,17 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
                 queues,
                 jobs,
                 schedules,
-                new WorkProblems(shards.client(JournalState.PART), builtIn.shards()));
+                new WorkProblems(shards.client(JournalState.PART), builtIn.shards()),
+                new HeldWork(shards.client(JournalState.PART), queues, schedules));
         jobs.audit().use(node.host(), builtIn::counts, schedules::countsByTarget);
         if (node.config().client()) {
             return;
         }
         stalls.budgets().watch(() -> ShardBudgets.of(shards.usage(), catalog));
         builtIn.startOnMember();
-        shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader));
+        shards.lead(JournalState.PART, leader -> new JournalWorker(builtIn, store, leader, stalls.outcomes()));
+        started().held().start(stalls);
+        var unused = stalls.watch(catalog.monitor().permits()::stalls);
         jobs.audit().start(node.host());
     }
 
@@ -128,6 +142,15 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     /** Returns the cause of an execution's failure, as the list of problems has it. */
     public String causeOf(WorkflowInfo info) {
         return started().problems().causeOf(info);
+    }
+
+    /** Deletes the closed executions on one page of a search. The last page also removes the matching listed losses. */
+    public WorkflowSearch.Progress deletePage(
+            WorkflowSearch search, Optional<Predicate<WorkflowInfo>> only, boolean dryRun) {
+        WorkflowSearch.Progress page = BulkActions.delete(engine(), search, only.orElse(info -> true), dryRun);
+        return page.cursor().isEmpty() && only.isEmpty()
+                ? page.plus(started().problems().dismissLosses(search, dryRun))
+                : page;
     }
 
     /** Counts the executions of the built-in engine. */
@@ -173,6 +196,7 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     public void stop() {
         engine().stop();
         started().queues().stop();
+        started().held().stop();
         started().jobs().audit().stop();
         catalog.monitor().stop();
     }

@@ -8,8 +8,10 @@ import io.muster.service.workflow.WorkflowState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Applies an operator's action to the executions on one page of a search. */
@@ -31,25 +33,48 @@ public final class BulkActions {
             WorkflowSearch search,
             Predicate<WorkflowInfo> only,
             boolean dryRun) {
-        WorkflowPage page = engine.search(search);
-        List<WorkflowInfo> matched = page.executions().stream()
-                .filter(info -> applies(action, info.state()) && only.test(info))
-                .toList();
+        return onPage(engine.search(search), info -> applies(action, info.state()) && only.test(info), dryRun, info -> {
+            if (action == WorkflowSearch.Action.RETRY && isFailedChild(info)) {
+                // A failed child is not retried directly: it continues when its parent is retried.
+                return Optional.of(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
+            }
+            if (!dryRun) {
+                apply(engine.execution(info.type(), info.key()), action, info, search);
+            } else if (action == WorkflowSearch.Action.RETRY) {
+                var unused = engine.execution(info.type(), info.key()).previewRetry(-1, false);
+            }
+            return Optional.empty();
+        });
+    }
+
+    /** Deletes the closed executions on one page of a search. */
+    public static WorkflowSearch.Progress delete(
+            WorkflowEngine engine, WorkflowSearch search, Predicate<WorkflowInfo> only, boolean dryRun) {
+        return onPage(engine.search(search), info -> info.state().closed() && only.test(info), dryRun, info -> {
+            if (!dryRun) {
+                engine.execution(info.type(), info.key()).delete();
+            }
+            return Optional.empty();
+        });
+    }
+
+    /** Runs an action on the wanted executions. The action returns or throws its refusal. */
+    private static WorkflowSearch.Progress onPage(
+            WorkflowPage page,
+            Predicate<WorkflowInfo> wanted,
+            boolean dryRun,
+            Function<WorkflowInfo, Optional<String>> action) {
+        List<WorkflowInfo> matched = page.executions().stream().filter(wanted).toList();
         List<String> examples = new ArrayList<>();
         int refused = 0;
         for (WorkflowInfo info : matched) {
             try {
-                if (action == WorkflowSearch.Action.RETRY && isFailedChild(info)) {
-                    // A failed child is not retried directly: it continues when its parent is retried.
-                    examples.add(info.type() + "/" + info.key() + " is a failed child: retry its parent instead");
+                Optional<String> refusal = action.apply(info);
+                if (refusal.isPresent()) {
+                    examples.add(refusal.get());
                     refused++;
                 } else if (dryRun) {
-                    if (action == WorkflowSearch.Action.RETRY) {
-                        var unused = engine.execution(info.type(), info.key()).previewRetry(-1, false);
-                    }
                     examples.add(info.type() + "/" + info.key());
-                } else {
-                    apply(engine.execution(info.type(), info.key()), action, info, search);
                 }
             } catch (ServiceException e) {
                 if (!REFUSALS.contains(e.reason())) {

@@ -13,7 +13,13 @@ public sealed interface Ending {
             WorkflowState state,
             Bytes result,
             String failure,
-            @Nullable Fault fault) implements Ending {}
+            @Nullable Fault fault,
+            boolean rejected) implements Ending {
+        /** Creates an ending that is no rejection. A rejection is a {@code WorkflowFailure} of the code itself. */
+        public Closed(WorkflowState state, Bytes result, String failure, @Nullable Fault fault) {
+            this(state, result, failure, fault, false);
+        }
+    }
 
     /** The execution continues with a new run. */
     record Continued(Bytes input) implements Ending {}
@@ -30,7 +36,8 @@ public sealed interface Ending {
                         end.state(),
                         end.result(),
                         Secrets.masked(end.failure(), secrets),
-                        end.fault() == null ? null : end.fault().masking(secrets));
+                        end.fault() == null ? null : end.fault().masking(secrets),
+                        end.rejected());
             case Parked park
             when !secrets.isEmpty() ->
                 new Parked(

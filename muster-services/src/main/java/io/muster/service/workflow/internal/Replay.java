@@ -1,7 +1,10 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.workflow.ActivityFailedException;
 import io.muster.service.workflow.CancelledException;
+import io.muster.service.workflow.ChildFailedException;
+import io.muster.service.workflow.TaskCancelledException;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowState;
@@ -43,10 +46,13 @@ final class Replay {
                                 "the code threw " + Fault.detailed(e).text(), e, -1);
             }
             Fault plain = Fault.of(failure);
-            return compensate(
+            Ending ending = compensate(
                     WorkflowState.FAILED,
                     failure instanceof WorkflowFailure ? plain.message() : plain.text(),
                     Fault.detailed(failure));
+            return ending instanceof Ending.Closed end && isRejection(failure)
+                    ? new Ending.Closed(end.state(), end.result(), end.failure(), end.fault(), true)
+                    : ending;
         } catch (Error e) {
             String cancelled = context.cancelInsteadOfParking();
             if (cancelled == null) {
@@ -54,6 +60,14 @@ final class Replay {
             }
             return compensate(WorkflowState.CANCELLED, cancelled, null);
         }
+    }
+
+    /** Returns whether the code itself has decided to fail, and has not just let the failure of a step pass. */
+    private static boolean isRejection(Exception failure) {
+        return failure instanceof WorkflowFailure
+                && !(failure instanceof ActivityFailedException
+                        || failure instanceof ChildFailedException
+                        || failure instanceof TaskCancelledException);
     }
 
     @SuppressWarnings("unchecked") // the input was decoded by the codec of the code's own input type

@@ -5,7 +5,7 @@ import { showLetters } from './letters.js';
 import { OTHER_CAUSES } from './selection.js';
 import { showMatching } from './workflows.js';
 
-const VIEWS = { queue: 'queues', consumer: 'locks', singleton: 'locks', schedule: 'schedules', timers: 'overview' };
+const VIEWS = { queue: 'queues', consumer: 'locks', lock: 'locks', singleton: 'locks', schedule: 'schedules', timers: 'overview' };
 
 /** The subject is a type of executions, or a word for the kind of work and its name. */
 function showSubject(subject) {

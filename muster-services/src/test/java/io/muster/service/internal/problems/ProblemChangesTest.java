@@ -61,6 +61,17 @@ class ProblemChangesTest {
     }
 
     @Test
+    void aNewFailureIsPostedAlthoughOldOnesAreOpen() {
+        long hour = Duration.ofHours(1).toNanos();
+        Problem more = ProblemKind.FAILED_WORK.inCluster("order", "declined", 3, "");
+        at(0, FAILED);
+        at(10, FAILED);
+        assertEquals(List.of(), at(hour, FAILED));
+        assertEquals(List.of("+failed-work"), at(hour + 1, more));
+        assertEquals(List.of(), at(2 * hour, more));
+    }
+
+    @Test
     void aLastingProblemIsPostedAgainAfterALoss() {
         at(0, FAILED);
         at(10, FAILED);

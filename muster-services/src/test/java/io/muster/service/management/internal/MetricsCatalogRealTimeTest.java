@@ -58,6 +58,7 @@ class MetricsCatalogRealTimeTest {
             "muster_replicas_dropped_total",
             "muster_topic_subscribers_cut_total",
             "muster_workflows_parked_total",
+            "muster_workflows_rejected_total",
             "muster_workflow_signals_set_aside_total",
             "muster_workflow_signals_unread_total",
             "muster_workflow_code_blocked_total");

@@ -62,6 +62,9 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
      */
     public record StateDeleted(Address of) {}
 
+    /** Tells the worker that a message has become a dead letter, or that a dead letter has {@code expired}. */
+    public record Dead(String id, Address to, boolean expired) {}
+
     /**
      * A stored call.
      *
@@ -316,6 +319,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         due.set(message.id(), context.entry().time().plus(dead ? DEAD_KEPT : Duration.ofMillis(failed.backoff())));
         context.settled(message.id());
         if (dead) {
+            context.wakeWorker(new Dead(message.id(), message.call().to(), false));
             context.wakeCallers(message.id());
         }
     }
@@ -330,6 +334,7 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
         for (String id : due.takeDue(context.entry().time(), Timers.PER_TICK)) {
             Message message = messages.require(id);
             if (message.state() == StoredMessage.State.DEAD) {
+                context.wakeWorker(new Dead(id, message.call().to(), true));
                 remove(message, Replies.Kind.DROPPED, Bytes.EMPTY, context);
             } else {
                 long position = message.inInbox() ? message.position() : nextPosition(context);

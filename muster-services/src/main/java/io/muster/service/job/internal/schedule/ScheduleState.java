@@ -16,10 +16,12 @@ import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.internal.StoredStart;
+import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.service.workflow.internal.journal.state.ScheduleRef;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,6 +52,7 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
     private final SkippedPeriods periods;
     private final GroupClock clock;
     private final TreeSet<String> names = new TreeSet<>();
+    private final TreeSet<String> occupied = new TreeSet<>();
     private final TreeSet<String> due = new TreeSet<>();
     private final TreeMap<String, Long> targets = new TreeMap<>();
 
@@ -94,6 +97,11 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
             }
         });
         progress.index((name, before, after) -> {
+            if (after != null && after.running() != null && !after.paused()) {
+                occupied.add(name);
+            } else {
+                occupied.remove(name);
+            }
             if (after != null && after.due() != 0) {
                 due.add(name);
             } else {
@@ -384,6 +392,21 @@ public final class ScheduleState implements PartLogic<ScheduleCommand, ScheduleC
         List<String> found = new ArrayList<>();
         for (String name = due.higher(after); name != null && found.size() < max; name = due.higher(name)) {
             found.add(name);
+        }
+        return found;
+    }
+
+    /** Returns the schedules that skip or delay an occurrence for an earlier one, with the execution of that one. */
+    Map<String, RunKey> held(long now) {
+        Map<String, RunKey> found = new TreeMap<>();
+        for (String name : occupied) {
+            Progress row = progress.require(name);
+            Progress.Running running = Objects.requireNonNull(row.running());
+            boolean skips = row.counts().skipped() > 0
+                    && row.cursor() > Math.max(running.time(), row.counts().last());
+            if (!row.free(definitions.require(name).times().overlap()) && (skips || row.next() <= now)) {
+                found.put(name, new RunKey(running.type(), key(name, running.time())));
+            }
         }
         return found;
     }

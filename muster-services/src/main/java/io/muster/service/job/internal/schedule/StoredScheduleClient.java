@@ -24,6 +24,7 @@ import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowType;
+import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.Comparator;
@@ -109,6 +110,11 @@ public final class StoredScheduleClient implements StoredSchedules {
             findings.addIfHeld(
                     "schedules in " + shard.name(), () -> client.examine(shard, state -> state.clockProblems(now)));
         }
+    }
+
+    /** Returns the schedules of a local shard that an execution holds up at a time of day, with that execution. */
+    public Map<String, RunKey> heldIn(ShardId shard, long now) {
+        return client.examine(shard, state -> state.held(now)).orElse(Map.of());
     }
 
     private ShardId shard(String name) {

@@ -2,6 +2,8 @@ package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
 import io.muster.Host;
+import io.muster.service.internal.Levels;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.problems.Causes;
 import io.muster.service.internal.problems.Findings;
@@ -29,7 +31,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the failed and parked executions in this node's shards. It counts all, and reads only the latest. */
@@ -56,7 +60,7 @@ public final class WorkProblems implements ProblemSource {
     public void findProblems(Findings findings) {
         for (ShardId shard : shards) {
             findings.addIfHeld("executions in " + shard.name(), () -> client.peek(shard, JournalQueries.COUNTS, true)
-                    .map(counts -> find(shard, counts.counts(), findings.wantsCauses())));
+                    .map(counts -> find(shard, withoutRejections(shard, counts.counts()), findings.wantsCauses())));
             findings.addIfHeld("losses in " + shard.name(), () -> client.peek(shard, JournalQueries.LOSSES, true)
                     .map(losses -> losses.rows().entrySet().stream()
                             .map(row -> problem(row.getKey(), row.getValue()))
@@ -64,8 +68,54 @@ public final class WorkProblems implements ProblemSource {
         }
     }
 
-    private static Problem problem(LossTable.Key key, LossTable.Row row) {
-        String example = key.run().key() + " at " + Instant.ofEpochMilli(row.time());
+    private List<WorkflowSearch.Count> withoutRejections(ShardId shard, List<WorkflowSearch.Count> all) {
+        if (all.stream().noneMatch(count -> count.state() == WorkflowState.FAILED)) {
+            return all;
+        }
+        return client.peek(shard, JournalQueries.FAILURE_COUNTS, true)
+                .or(() -> client.hasLevel(shard, Levels.TIME_OF_DAY)
+                        ? Optional.ofNullable(
+                                client.read(shard, Consistency.LOCAL, JournalQueries.FAILURE_COUNTS, true))
+                        : Optional.empty())
+                .map(failures -> Stream.concat(
+                                all.stream().filter(count -> count.state() != WorkflowState.FAILED),
+                                failures.counts().stream())
+                        .toList())
+                .orElse(all);
+    }
+
+    /** Removes the listed losses that a search selects. Filters other than type and state select none. */
+    public WorkflowSearch.Progress dismissLosses(WorkflowSearch search, boolean dryRun) {
+        boolean selects = search.attributes().isEmpty() && search.since() == null && search.before() == null;
+        int count = 0;
+        for (ShardId shard : shards) {
+            if (selects && client.hasLevel(shard, Levels.TIME_OF_DAY)) {
+                List<LossTable.Key> keys = Objects.requireNonNull(
+                                client.read(shard, Consistency.LINEARIZABLE, JournalQueries.LOSSES, true))
+                        .rows()
+                        .keySet()
+                        .stream()
+                        .filter(key -> selects(search, key))
+                        .toList();
+                if (!dryRun && !keys.isEmpty()) {
+                    client.call(shard, new JournalCommand.Dismiss(keys), client.options());
+                }
+                count += keys.size();
+            }
+        }
+        return new WorkflowSearch.Progress(count, dryRun ? 0 : count, 0, List.of(), "");
+    }
+
+    private static boolean selects(WorkflowSearch search, LossTable.Key loss) {
+        WorkflowState state = loss.kind() == LossTable.Kind.DROPPED ? WorkflowState.FAILED : WorkflowState.CANCELLED;
+        return (search.type() == null || search.type().equals(loss.run().type()))
+                && (search.state() == null || search.state() == state);
+    }
+
+    private Problem problem(LossTable.Key key, LossTable.Row row) {
+        String example = key.run().key() + " at "
+                + Instant.ofEpochMilli(
+                        row.time() - LogClock.of(client.node().host()).lead() / 1000 * 1000);
         return key.kind() == LossTable.Kind.DROPPED
                 ? ProblemKind.FAILURE_DROPPED.inCluster(
                         key.run().type(), "a failed execution was removed without a repair", row.count(), example)
@@ -141,7 +191,12 @@ public final class WorkProblems implements ProblemSource {
         }
         WorkflowSearch search =
                 WorkflowSearch.ALL.withType(of.type()).withState(of.state()).withLimit(limit);
-        return client.peek(shard, JournalQueries.SEARCH, search).stream()
+        return client
+                .peek(
+                        shard,
+                        of.state() == WorkflowState.FAILED ? JournalQueries.FAILURES : JournalQueries.SEARCH,
+                        search)
+                .stream()
                 .flatMap(page -> page.infos().stream())
                 .limit(limit)
                 .toList();
@@ -150,10 +205,11 @@ public final class WorkProblems implements ProblemSource {
     /** Counts the executions of all shards. It needs no quorum. */
     public WorkCounts counts() {
         return shards.stream()
-                .flatMap(shard ->
+                .flatMap(shard -> withoutRejections(
+                        shard,
                         Objects.requireNonNull(client.read(shard, Consistency.LOCAL, JournalQueries.COUNTS, true))
-                                .counts()
-                                .stream())
+                                .counts())
+                        .stream())
                 .map(each -> switch (each.state()) {
                     case WAITING -> new WorkCounts(each.count(), 0, 0);
                     case RUNNING -> new WorkCounts(0, each.count(), 0);

@@ -75,6 +75,11 @@ public final class WorkflowTelemetry {
         count("muster_workflows_closed_total", type, state);
     }
 
+    /** Counts an execution whose own code has thrown a {@code WorkflowFailure}. */
+    public void rejected(String type) {
+        count("muster_workflows_rejected_total", type, null);
+    }
+
     /** Counts a parked execution. */
     public void parked(String type) {
         count("muster_workflows_parked_total", type, null);

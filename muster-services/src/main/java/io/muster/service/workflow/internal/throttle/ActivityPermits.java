@@ -4,15 +4,21 @@ import io.muster.Host;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.stalls.Stall;
+import io.muster.service.internal.stalls.WorkKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +40,8 @@ public final class ActivityPermits {
     private final BurstThrottle throttle;
     private final ArrayDeque<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
     private final Set<Permit> attended = new LinkedHashSet<>();
+    private final Map<String, Integer> waitersByActivity = new ConcurrentHashMap<>();
+    private long movedAt;
     private int used;
     private int abandoned;
 
@@ -143,10 +151,13 @@ public final class ActivityPermits {
     public Permit acquire(Holder holder) throws InterruptedException {
         BurstThrottle.Permit admission = throttle.acquire(holder.activity());
         try {
+            waitersByActivity.merge(holder.activity(), 1, Integer::sum);
             var unused = take(false);
         } catch (InterruptedException e) {
             admission.release();
             throw e;
+        } finally {
+            waitersByActivity.computeIfPresent(holder.activity(), (name, count) -> count == 1 ? null : count - 1);
         }
         admission.begin();
         Permit permit = new Permit(holder, admission);
@@ -201,6 +212,7 @@ public final class ActivityPermits {
                 used++;
                 return true;
             }
+            movedAt = waiting.isEmpty() ? host.nanoTime() : movedAt;
             if (begun) {
                 waiting.addFirst(turn);
             } else {
@@ -237,6 +249,7 @@ public final class ActivityPermits {
         if (next == null) {
             used--;
         } else {
+            movedAt = host.nanoTime();
             next.complete(true);
         }
     }
@@ -250,6 +263,24 @@ public final class ActivityPermits {
         int kept = abandoned - abandonedMax();
         return "a free activity slot on node '" + node + "' (muster.workflow.max-activities=" + capacity + ")"
                 + (kept > 0 ? "; abandoned threads hold " + kept + ", see " + ServiceCodes.THREAD_ABANDONED : "");
+    }
+
+    /** Returns the activities that get no permit because others hold all. One that holds some has only a backlog. */
+    public synchronized List<Stall> stalls() {
+        if (waiting.isEmpty()) {
+            return List.of();
+        }
+        Set<String> holders = attended.stream()
+                .filter(permit -> permit.held)
+                .map(permit -> permit.holder.activity())
+                .collect(Collectors.toCollection(TreeSet::new));
+        String cause = "all activity slots of its node are held by "
+                + (holders.isEmpty() ? "abandoned threads" : String.join(", ", holders));
+        return waitersByActivity.keySet().stream()
+                .filter(activity -> !holders.contains(activity))
+                .map(activity -> new Stall(
+                        WorkKind.STEP, "activity " + activity, cause, "", Duration.ofNanos(host.nanoTime() - movedAt)))
+                .toList();
     }
 
     /** Returns how many abandoned threads still run. */

@@ -47,8 +47,16 @@ record ClosedEntry(
                 .thenComparing(Lane::rank)
                 .thenComparing(
                         Lane::terms,
-                        Comparator.nullsFirst(
-                                Comparator.comparingLong(Terms::retention).thenComparingLong(Terms::keyWindow)));
+                        Comparator.nullsFirst(Comparator.comparingLong(Terms::retention)
+                                .thenComparingLong(Terms::keyWindow)
+                                .thenComparing(Terms::rejected)
+                                .thenComparing(Terms::child)));
+    }
+
+    /** Returns whether the execution has failed, other than by a rejection. */
+    boolean isFailure() {
+        Terms terms = lane.terms();
+        return state == WorkflowState.FAILED && (terms == null || !terms.rejected());
     }
 
     /** Returns the log time at which the execution closed, or 0 if only its body has that time. */

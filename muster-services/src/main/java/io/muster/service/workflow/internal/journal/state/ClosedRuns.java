@@ -44,6 +44,9 @@ public final class ClosedRuns extends Rows {
     private final TreeMap<ClosedEntry.Lane, TreeSet<ClosedEntry>> lanes = new TreeMap<>(ClosedEntry.Lane.ORDER);
     final ClosedSizes sizes = new ClosedSizes();
 
+    /** The failed executions without the rejections, and without their attributes. */
+    final SearchIndex failures = new SearchIndex();
+
     /** The captures that may still be written. Weak, because the node may drop one without writing it. */
     private final List<Reference<Capture>> captures = new ArrayList<>();
 
@@ -155,13 +158,12 @@ public final class ClosedRuns extends Rows {
     }
 
     /** Adds an execution that has closed at a log time, with only the data that the given command level stores. */
-    void add(RunKey key, JournalTables.Copy copy, int level, long closed) {
-        add(
-                key,
-                copy,
-                level >= Levels.JOBS_AND_RETRIES,
-                level >= Levels.EVICTION ? Terms.of(key, copy.execution(), false) : null,
-                closed);
+    void add(RunKey key, JournalTables.Copy copy, int level, long closed, boolean rejected) {
+        Terms terms = level >= Levels.EVICTION ? Terms.of(key, copy.execution(), false) : null;
+        if (terms != null && rejected) {
+            terms = terms.ofRejection(Receipt.of(copy.execution()).isChild(key, 0));
+        }
+        add(key, copy, level >= Levels.JOBS_AND_RETRIES, terms, closed);
     }
 
     /** Gives an execution another body and other terms. */
@@ -258,6 +260,14 @@ public final class ClosedRuns extends Rows {
         digest += sign * entry.digest();
         size += sign;
         sizes.count(entry, sign);
+        if (entry.isFailure()) {
+            var item = new SearchIndex.Item(entry.item().started(), entry.key(), Collections.emptySortedMap());
+            if (sign > 0) {
+                failures.add(item, entry.state());
+            } else {
+                failures.remove(item, entry.state());
+            }
+        }
     }
 
     private void freeUnneeded() {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -26,8 +27,10 @@ final class Eviction implements FinishedWork {
 
     private final JournalTables tables;
     private final ClosedRuns closed;
+    private final IntSupplier shardLevel;
 
-    Eviction(JournalTables tables) {
+    Eviction(JournalTables tables, IntSupplier shardLevel) {
+        this.shardLevel = shardLevel;
         this.tables = tables;
         this.closed = tables.closed;
     }
@@ -110,7 +113,8 @@ final class Eviction implements FinishedWork {
         if (keyUntil > now) {
             tables.receipts.add(entry.key(), closed.copy(entry).execution(), keyUntil);
         }
-        if (entry.lane().rank() == Terms.Rank.OLD_FAILURE) {
+        if (entry.isFailure()
+                && (entry.lane().rank() == Terms.Rank.OLD_FAILURE || shardLevel.getAsInt() >= Levels.TIME_OF_DAY)) {
             tables.losses.add(entry.key(), LossTable.Kind.DROPPED, now);
         }
         closed.remove(entry);
@@ -130,7 +134,7 @@ final class Eviction implements FinishedWork {
         }
         Origin origin = closed.copy(entry).execution().origin();
         if (origin.spec().retention() != terms.retention()) {
-            if (terms.rank() == Terms.Rank.OLD_FAILURE && origin.inputHash() != start.inputHash()) {
+            if (entry.isFailure() && origin.inputHash() != start.inputHash()) {
                 tables.losses.add(start.key(), LossTable.Kind.DROPPED, now);
             }
             closed.remove(entry);

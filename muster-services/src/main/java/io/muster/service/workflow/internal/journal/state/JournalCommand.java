@@ -154,6 +154,10 @@ public sealed interface JournalCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Delete(RunKey key) implements JournalCommand {}
 
+    /** Removes rows from the list of losses. */
+    @Added(level = Levels.TIME_OF_DAY)
+    record Dismiss(List<LossTable.Key> losses) implements JournalCommand {}
+
     /** Reports fields that no node may show. */
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Mask(List<String> fields) implements JournalCommand {}
@@ -246,7 +250,8 @@ public sealed interface JournalCommand {
             return switch (withoutDetails()) {
                 case Park park -> new Park(Names.shown(park.reason(), 150), park.retry(), null);
                 case Note note -> new Note(Names.shown(note.stall(), 150));
-                case End end -> new End(end.state(), end.result(), Names.shown(end.failure(), 150), null);
+                case End end ->
+                    new End(end.state(), end.result(), Names.shown(end.failure(), 150), null, end.rejected());
                 case Attempted attempt
                 when attempt.fault() != null ->
                     new Attempted(
@@ -397,18 +402,25 @@ public sealed interface JournalCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record Unchanged() implements Progress {}
 
-    /** Closes the execution. */
+    /** Closes the execution; {@code rejected} tells that its own code has thrown a {@code WorkflowFailure}. */
     record End(
             WorkflowState state,
             Bytes result,
             String failure,
 
             @Added(level = Levels.JOBS_AND_RETRIES) @Nullable
-            Fault fault)
+            Fault fault,
+
+            @Added(level = Levels.TIME_OF_DAY) boolean rejected)
             implements Progress {
+        /** Creates an end that is no rejection. */
+        public End(WorkflowState state, Bytes result, String failure, @Nullable Fault fault) {
+            this(state, result, failure, fault, false);
+        }
+
         @Override
         public Progress withoutDetails() {
-            return new End(state, result, failure, null);
+            return new End(state, result, failure, null, rejected);
         }
     }
 

@@ -192,7 +192,27 @@ public final class JournalQueries {
             Boolean.class,
             (tables, key) -> tables.allowance.value() > 0 && tables.closed.contains(key));
 
-    /** Returns the rows of the loss table. It works only on a local replica, and takes no argument. */
+    /** Returns what an open execution does, or null. Since command level 6. */
+    public static final ShardQuery<HolderStatus.Question, HolderStatus> HOLDER =
+            of("holder", HolderStatus.Question.class, HolderStatus.class, HolderStatus::of);
+
+    /** Counts the failed executions without the rejections. It takes no argument. Since command level 6. */
+    public static final ShardQuery<Boolean, Counts> FAILURE_COUNTS = of(
+            "failure-counts",
+            Boolean.class,
+            Counts.class,
+            (tables, none) -> new Counts(tables.closed.failures.counts()));
+
+    /** Searches those executions. It works only on a local replica. */
+    public static final ShardQuery<WorkflowSearch, Infos> FAILURES = of(
+            "failures",
+            WorkflowSearch.class,
+            Infos.class,
+            (tables, search) -> new Infos(tables.closed.failures.find(search, search.limit()).stream()
+                    .map(key -> tables.info(key, Objects.requireNonNull(tables.find(key))))
+                    .toList()));
+
+    /** Returns the rows of the loss table. It takes no argument. Other nodes answer it since command level 6. */
     public static final ShardQuery<Boolean, Losses> LOSSES =
             of("losses", Boolean.class, Losses.class, (tables, none) -> new Losses(tables.losses.all()));
 
@@ -213,7 +233,10 @@ public final class JournalQueries {
             REQUEST,
             PARENT,
             MATCH,
-            UNCOUNTED);
+            UNCOUNTED,
+            HOLDER,
+            FAILURE_COUNTS,
+            LOSSES);
 
     private JournalQueries() {}
 

@@ -4,6 +4,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Timers;
+import io.muster.service.internal.stalls.Outcomes;
 import io.muster.service.queue.internal.Grant;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.FinishedWork;
@@ -40,19 +41,25 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     private final JournalTables tables;
     private final Eviction eviction;
 
-    private JournalState(PartTables declared, ClosedStore store, ScheduleRef.Sender schedules) {
-        tables = new JournalTables(declared, store, schedules);
-        eviction = new Eviction(tables);
+    private JournalState(PartTables declared, ClosedStore store, ScheduleRef.Sender schedules, Outcomes outcomes) {
+        tables = new JournalTables(declared, store, schedules, outcomes);
+        eviction = new Eviction(tables, declared::level);
+    }
+
+    /** Returns the part with a record of outcomes that no other shard part shares. */
+    public static ShardPart<JournalState, JournalCommand, JournalReply> part(
+            ClosedStore store, ScheduleRef.Sender schedules) {
+        return part(store, schedules, new Outcomes());
     }
 
     /** Returns the part of a node's shards that has the workflows. */
     public static ShardPart<JournalState, JournalCommand, JournalReply> part(
-            ClosedStore store, ScheduleRef.Sender schedules) {
+            ClosedStore store, ScheduleRef.Sender schedules, Outcomes outcomes) {
         return ShardPart.of(
                 "workflow",
                 JournalCommand.class,
                 JournalReply.class,
-                declared -> new JournalState(declared, store, schedules));
+                declared -> new JournalState(declared, store, schedules, outcomes));
     }
 
     /** Returns the tables. Only apply may change them. */
@@ -118,6 +125,10 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                                 tables.executions.find(delete.key()) == null && tables.losses.remove(delete.key());
                         JournalReply deleted = delete(delete.key());
                         yield listed ? JournalReply.OK : deleted;
+                    }
+                    case JournalCommand.Dismiss dismiss -> {
+                        dismiss.losses().forEach(tables.losses::dismiss);
+                        yield JournalReply.OK;
                     }
                     case JournalCommand.Mask mask -> {
                         tables.attachments.addSensitive(mask.fields());
@@ -224,7 +235,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         JournalTables.Copy copy = tables.closed.find(explain.key());
         if (copy != null && copy.execution().updated() == explain.updated() && !RetryPlan.lacksJournal(copy)) {
             tables.closed.delete(explain.key());
-            tables.closed.add(explain.key(), copy.explained(explain), 4, explain.updated());
+            tables.closed.add(explain.key(), copy.explained(explain), 4, explain.updated(), false);
         }
         return JournalReply.OK;
     }
@@ -319,6 +330,9 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         if (reply == null) {
             delete(start.key());
             return create(start, context);
+        }
+        if (reply.status() == JournalReply.Status.OK) {
+            tables.followUps.request(start, tables, context);
         }
         ScheduleRef schedule =
                 start.launch() == null ? null : start.launch().given().schedule();

@@ -7,6 +7,7 @@ import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
+import io.muster.service.internal.stalls.Outcomes;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.workflow.HistoryEntry;
@@ -127,8 +128,12 @@ public final class JournalTables {
     }
 
     final ScheduleRef.Sender schedules;
+    public final Outcomes outcomes;
+    final FollowUps followUps;
 
-    JournalTables(PartTables tables, ClosedStore store, ScheduleRef.Sender schedules) {
+    JournalTables(PartTables tables, ClosedStore store, ScheduleRef.Sender schedules, Outcomes outcomes) {
+        this.outcomes = outcomes;
+        followUps = new FollowUps(tables);
         this.schedules = schedules;
         clock = tables.clock();
         allowance = tables.counter("allowance");
@@ -244,7 +249,7 @@ public final class JournalTables {
     }
 
     /** Moves an execution that has ended, with its journal, to the closed ones. */
-    void close(RunKey key, Execution run, List<Signal> unread, int level) {
+    void close(RunKey key, Execution run, List<Signal> unread, int level, boolean rejected) {
         Copy copy =
                 withJournal(run, level >= Levels.JOBS_AND_RETRIES ? attachments.kept(key, run.serial(), unread) : null);
         // A restart before the first step leaves an empty annex, which the copy does not show.
@@ -254,7 +259,7 @@ public final class JournalTables {
         }
         copy.slots().keySet().forEach(slot -> slots.remove(new Slot.Key(run.serial(), slot)));
         executions.remove(key);
-        closed.add(key, copy, level, run.updated() + clock.lead());
+        closed.add(key, copy, level, run.updated() + clock.lead(), rejected);
         scheduleExpiry();
     }
 
@@ -274,6 +279,13 @@ public final class JournalTables {
         if (next != Long.MAX_VALUE && !timers.isSetTo(RETENTION, next)) {
             timers.set(RETENTION, Instant.ofEpochMilli(next));
         }
+    }
+
+    /** Returns whether a workflow or job has an execution that runs or waits. */
+    public boolean hasWork(String type) {
+        return Stream.of(WorkflowState.RUNNING, WorkflowState.WAITING)
+                .flatMap(state -> Stream.ofNullable(inState(state).ceiling(new RunKey(type, ""))))
+                .anyMatch(key -> key.type().equals(type));
     }
 
     /** Returns the number of executions in a state. */

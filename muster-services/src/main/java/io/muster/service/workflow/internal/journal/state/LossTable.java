@@ -57,6 +57,10 @@ public final class LossTable {
         return rows.size() < before;
     }
 
+    void dismiss(Key key) {
+        rows.remove(key);
+    }
+
     /** Returns the time of the first expiry, or {@link Long#MAX_VALUE}. */
     long nextExpiry() {
         return rows.size() == 0

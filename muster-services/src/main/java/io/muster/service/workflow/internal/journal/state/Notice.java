@@ -19,7 +19,9 @@ public sealed interface Notice {
             WorkflowState state,
             String failure,
             @Nullable Fault fault,
-            List<String> unread) implements Notice {}
+            List<String> unread,
+            boolean rejected)
+            implements Notice {}
 
     /** An execution is cancelled although its code has already had a cancellation. */
     record CancelledAgain(RunKey key) implements Notice {}

@@ -55,6 +55,7 @@ final class RunEdit {
     List<JournalTables.Signal> unreadAtEnd = List.of();
 
     boolean wake;
+    boolean rejected;
     boolean droppedResult;
 
     RunEdit(JournalTables tables, PartContext<JournalCommand> context, RunKey key, Execution before) {
@@ -87,6 +88,10 @@ final class RunEdit {
     /** Returns whether the shard has reached command level 2. Entries of level 1 must keep their original effect. */
     boolean atLevel2() {
         return context.level() >= Levels.JOBS_AND_RETRIES;
+    }
+
+    long logTime() {
+        return now + tables.clock.lead();
     }
 
     boolean atLevel4() {
@@ -129,7 +134,7 @@ final class RunEdit {
         }
         Execution after = row();
         if (state.closed()) {
-            tables.close(key, after, unreadAtEnd, context.level());
+            tables.close(key, after, unreadAtEnd, context.level(), rejected);
         } else {
             tables.executions.put(key, after);
         }

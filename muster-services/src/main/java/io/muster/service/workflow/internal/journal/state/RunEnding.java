@@ -35,6 +35,7 @@ record RunEnding(RunEdit run) {
         boolean mayContinue = run.atLevel2() && end.state() != WorkflowState.CANCELLED;
         if (!mayContinue || !deliverLateSignal()) {
             run.fault = end.fault();
+            run.rejected = end.rejected();
             close(end.state(), end.result(), end.failure());
         }
     }
@@ -112,7 +113,7 @@ record RunEnding(RunEdit run) {
 
     void close(WorkflowState end, Bytes value, String reason) {
         if (run.context.level() >= Levels.KEPT_FAILURES && skipsCompensations()) {
-            run.tables.losses.add(run.key, LossTable.Kind.UNCOMPENSATED, run.now + run.tables.clock.lead());
+            run.tables.losses.add(run.key, LossTable.Kind.UNCOMPENSATED, run.logTime());
         }
         endOpenSteps();
         keepFirstInput();
@@ -127,6 +128,7 @@ record RunEnding(RunEdit run) {
         long deadline = run.extras.given().deadline();
         boolean late = end == WorkflowState.CANCELLED && deadline != 0 && deadline <= run.now;
         run.failure = late ? reason + ", at its deadline " + Instant.ofEpochMilli(deadline) : reason;
+        run.tables.followUps.ended(run, late);
         Origin.Parent parent = run.origin.parent();
         if (parent != null) {
             run.context.send(parent.shard(), run.row().endFor(parent, run.key, run.atLevel2()));
@@ -142,7 +144,7 @@ record RunEnding(RunEdit run) {
                         : Bytes.EMPTY,
                 null);
         run.context.wakeCallers(run.key);
-        run.context.wakeWorker(new Notice.Closed(run.key, end, reason, run.fault, unread));
+        run.context.wakeWorker(new Notice.Closed(run.key, end, reason, run.fault, unread, run.rejected));
     }
 
     /** Removes the run's timers. Unless it is retriable, also removes its checkpoints and former steps. */

@@ -1,5 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
+import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.StoredStart;
 import java.time.Duration;
@@ -11,8 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param rank its place in the order of eviction
  * @param retention the milliseconds from its end to its expiry
  * @param keyWindow the milliseconds from its end in which its key refuses duplicates
+ * @param rejected whether its own code has thrown a {@code WorkflowFailure}, which is an outcome and no problem
+ * @param child whether a rejected execution is a child
  */
-record Terms(Rank rank, long retention, long keyWindow) {
+record Terms(
+        Rank rank,
+        long retention,
+        long keyWindow,
+        @Added(level = Levels.TIME_OF_DAY) boolean rejected,
+        @Added(level = Levels.TIME_OF_DAY) boolean child) {
     static final long DEFAULT_MILLIS = Duration.ofHours(24).toMillis();
     private static final long FAILURE_MILLIS = Duration.ofDays(14).toMillis();
 
@@ -31,13 +40,20 @@ record Terms(Rank rank, long retention, long keyWindow) {
 
     /**
      * Returns the extended terms that apply when these expire, or null if the execution is then removed. Given-up
-     * children are extended too, because the retry of their failed parent needs them.
+     * and rejected children are extended too, because the retry of their failed parent needs them.
      */
     @Nullable
     Terms prolonged() {
+        if (rejected && !child) {
+            return null;
+        }
         return retention == DEFAULT_MILLIS && (rank == Rank.FAILURE || rank == Rank.GIVEN_UP)
-                ? new Terms(rank == Rank.FAILURE ? Rank.OLD_FAILURE : rank, FAILURE_MILLIS, keyWindow)
+                ? new Terms(rank == Rank.FAILURE ? Rank.OLD_FAILURE : rank, FAILURE_MILLIS, keyWindow, rejected, child)
                 : null;
+    }
+
+    Terms ofRejection(boolean isChild) {
+        return new Terms(rank, retention, keyWindow, true, isChild);
     }
 
     /** Returns the terms of a closed execution. {@code givenUp} is true if it was cancelled after it had closed. */
@@ -52,6 +68,10 @@ record Terms(Rank rank, long retention, long keyWindow) {
             rank = Rank.GIVEN_UP;
         }
         return new Terms(
-                rank, spec.retention(), unkeyed ? 0 : spec.keyWindow() == 0 ? spec.retention() : spec.keyWindow());
+                rank,
+                spec.retention(),
+                unkeyed ? 0 : spec.keyWindow() == 0 ? spec.retention() : spec.keyWindow(),
+                false,
+                false);
     }
 }

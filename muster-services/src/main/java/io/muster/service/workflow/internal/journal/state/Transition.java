@@ -1,7 +1,10 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.stalls.Outcomes;
+import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.workflow.HistoryEntry;
+import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.Payloads;
@@ -13,6 +16,7 @@ import java.util.stream.IntStream;
 
 /** Records the progress of one execution, and the signals and timers that let it go on, during apply. */
 record Transition(RunEdit run) {
+    private static final long SLOW_MILLIS = 1_000;
 
     void advance(JournalCommand.Advance command) {
         if (command.before() != null && command.before().round() == run.extras.round()) {
@@ -89,6 +93,7 @@ record Transition(RunEdit run) {
     }
 
     private void heartbeat(JournalCommand.Heartbeat beat) {
+        run.tables.outcomes.succeeded(new Outcomes.Kind(run.key.type(), beat.name()), run.logTime());
         Slot row = run.slot(beat.slot());
         if (row == null || (!row.done() && row.attempts() < beat.attempt())) {
             run.tables.attachments.checkpoints.put(
@@ -124,7 +129,24 @@ record Transition(RunEdit run) {
         }
     }
 
+    private void recordOutcome(JournalCommand.Attempted attempt) {
+        Outcomes.Kind kind = new Outcomes.Kind(run.key.type(), attempt.name());
+        Fault fault = attempt.fault();
+        long millis = attempt.timing() == null ? 0 : attempt.timing().millis();
+        if (fault == null || fault.type().equals(WorkflowFailure.class.getName())) {
+            run.tables.outcomes.succeeded(kind, run.logTime());
+        } else if (attempt.retryAfter() >= 0 || millis >= SLOW_MILLIS) {
+            // Other failures are quick and final, so they hold nothing up.
+            WorkKind work = run.extras.given().isJob() ? WorkKind.JOB : WorkKind.STEP;
+            run.tables.outcomes.failed(
+                    kind,
+                    new Outcomes.Failure(
+                            work, fault.type(), run.key.key() + " with " + fault.text(), run.logTime(), millis));
+        }
+    }
+
     private void attempted(JournalCommand.Attempted attempt) {
+        recordOutcome(attempt);
         Fault thrown = attempt.fault();
         Slot old = run.slot(attempt.slot());
         Slot.Phase phase =
@@ -161,6 +183,7 @@ record Transition(RunEdit run) {
 
     /** Adds the row of a pure step unless it exists. Concurrent commands of a run may carry the same step. */
     private void addPure(JournalCommand.Attempted step) {
+        recordOutcome(step);
         if (run.slot(step.slot()) == null) {
             StepTrace trace = run.traceOf(step.slot(), null).after(null, step.timing(), run.now);
             run.put(step.slot(), Slot.pure(step, run.now, run.context.token()).traced(trace));

@@ -16,6 +16,7 @@ import io.muster.service.internal.sql.StepOwner;
 import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.queue.internal.TicketTable;
+import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
@@ -138,7 +139,9 @@ final class ActivityRun {
         this.progress = worker.leader()
                 .track(
                         sql ? WorkKind.SQL_STEP : FailingSteps.kindOf(step.run()),
-                        step.key().type());
+                        step.key().type())
+                .sharing(
+                        () -> worker.sinceSuccess(step.key().type(), step.type().name()));
         Heartbeats heartbeats = new Heartbeats(worker.leader(), writer, step, this::timing, this::givenUp, progress);
         this.attempt = new Attempt(
                 step.run().stepKey(step.slot(), step.row()),
@@ -246,13 +249,16 @@ final class ActivityRun {
             if (!enter()) {
                 throw new InterruptedException("the execution or its leader has ended");
             }
-            progress.begin(
-                    "activity '" + type.name() + "' neither returns nor sends a heartbeat"
-                            + (type.options().queue().isEmpty()
-                                    ? ""
-                                    : ", and holds a slot of queue "
-                                            + type.options().queue()),
-                    step.key().key());
+            // An attempt may take the whole timeout that it has declared.
+            if (type.options().timeout().equals(ActivityOptions.DEFAULT.timeout())) {
+                progress.begin(
+                        "activity '" + type.name() + "' neither returns nor sends a heartbeat"
+                                + (type.options().queue().isEmpty()
+                                        ? ""
+                                        : ", and holds a slot of queue "
+                                                + type.options().queue()),
+                        step.key().key());
+            }
             worker.reportBegun(step.ticket());
             Tracer.Span span = worker.engine().telemetry().activity(step.key(), step.run(), type, attempt);
             Runnable deactivate = span.activate();

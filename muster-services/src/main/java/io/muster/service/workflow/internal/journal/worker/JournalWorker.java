@@ -4,10 +4,15 @@ import io.muster.CommandRejectedException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.Tokens;
 import io.muster.service.internal.Wakeup;
 import io.muster.service.internal.builds.Definition;
 import io.muster.service.internal.builds.Unreadable;
+import io.muster.service.internal.problems.NewFailures;
+import io.muster.service.internal.stalls.Outcomes;
 import io.muster.service.queue.internal.Admission;
 import io.muster.service.queue.internal.TicketTable;
 import io.muster.service.sharding.internal.PartWorker;
@@ -34,6 +39,7 @@ import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.service.workflow.internal.journal.state.RunTickets;
 import io.muster.spi.Tracer;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,20 +68,31 @@ public final class JournalWorker implements PartWorker {
     private final ResidentRuns residents = new ResidentRuns();
     private final UnrunnableRuns unrunnable;
     private final LossLog losses;
+    private final Outcomes outcomes;
     private volatile int reportedFields;
 
     private record Found(RunKey key, Execution execution) {}
 
     /** Creates the worker of one leader. */
     public JournalWorker(
-            JournalEngine engine, ClosedStore store, ShardLeader<JournalState, JournalCommand, JournalReply> leader) {
+            JournalEngine engine,
+            ClosedStore store,
+            ShardLeader<JournalState, JournalCommand, JournalReply> leader,
+            Outcomes outcomes) {
+        this.outcomes = outcomes;
         this.engine = engine;
         this.store = store;
         this.leader = leader;
         this.unrunnable = new UnrunnableRuns(
                 engine.catalog(), leader.node().host(), leader.shard().name());
-        this.losses = new LossLog(leader.node().telemetry());
+        this.losses = new LossLog(leader.node().telemetry(), Tokens.timeOf(leader.token()));
         leader.watchStalls(FailingSteps::find);
+    }
+
+    /** Returns the time since an activity of a workflow has last succeeded. */
+    Duration sinceSuccess(String type, String activity) {
+        return Duration.ofMillis(LogClock.now(leader.node().host()).toEpochMilli()
+                - outcomes.lastSuccess(new Outcomes.Kind(type, activity)));
     }
 
     JournalEngine engine() {
@@ -109,7 +126,10 @@ public final class JournalWorker implements PartWorker {
         RunKey key = closed.key();
         WorkflowMonitor monitor = engine.catalog().monitor();
         engine.telemetry().closed(key.type(), closed.state());
-        if (closed.state() == WorkflowState.FAILED) {
+        if (closed.rejected()) {
+            engine.telemetry().rejected(key.type());
+        } else if (closed.state() == WorkflowState.FAILED) {
+            NewFailures.counter(leader.node()).increment();
             monitor.executionFailed(key.type(), key.key(), closed.failure(), closed.fault());
         }
         if (!closed.unread().isEmpty()) {
@@ -382,7 +402,12 @@ public final class JournalWorker implements PartWorker {
         JournalCommand.Progress progress =
                 switch (ending) {
                     case Ending.Closed end ->
-                        new JournalCommand.End(end.state(), end.result(), end.failure(), end.fault());
+                        new JournalCommand.End(
+                                end.state(),
+                                end.result(),
+                                end.failure(),
+                                end.fault(),
+                                end.rejected() && leader.level() >= Levels.TIME_OF_DAY);
                     case Ending.Continued next -> new JournalCommand.Continue(Origin.Spec.of(type, next.input()));
                     case Ending.Parked parked ->
                         new JournalCommand.Park(
@@ -393,6 +418,7 @@ public final class JournalWorker implements PartWorker {
         try {
             if (writer.write(progress) && ending instanceof Ending.Parked parked) {
                 engine.telemetry().parked(key.type());
+                NewFailures.counter(leader.node()).increment();
                 engine.catalog().parked(new WorkflowParked(key.type(), key.key(), parked.reason()), parked.cause());
             }
         } catch (CommandRejectedException e) {

@@ -7,24 +7,29 @@ import io.muster.spi.Telemetry;
 import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /** Logs and counts what a shard adds to its {@link LossTable} while this node leads it. Not thread-safe. */
 final class LossLog {
-    private final LongAdder dropped;
-    private @Nullable Map<LossTable.Key, LossTable.Row> known;
+    /** A loss that is this recent when a leader begins is logged again, in case the last leader did not. */
+    private static final long RECENT_MILLIS = 60_000;
 
-    LossLog(Telemetry telemetry) {
+    private final LongAdder dropped;
+    private final long begun;
+    private Map<LossTable.Key, LossTable.Row> known = Map.of();
+
+    LossLog(Telemetry telemetry, long begun) {
+        this.begun = begun;
         this.dropped = telemetry.counter("muster_workflow_failures_dropped_total");
     }
 
     void update(Map<LossTable.Key, LossTable.Row> rows) {
-        Map<LossTable.Key, LossTable.Row> before = known == null ? rows : known;
+
         rows.forEach((key, row) -> {
             long added = row.count()
-                    - before.getOrDefault(key, new LossTable.Row(0, 0)).count();
-            if (added > 0) {
+                    - known.getOrDefault(key, new LossTable.Row(0, 0)).count();
+            if (added > 0 && row.time() > begun - RECENT_MILLIS) {
                 report(key, added);
+                dropped.add(key.kind() == LossTable.Kind.DROPPED && row.time() >= begun ? added : 0);
             }
         });
         known = rows;
@@ -35,7 +40,7 @@ final class LossLog {
                 ? count + " executions of " + key.run().type()
                 : "workflow " + key.run();
         boolean failure = key.kind() == LossTable.Kind.DROPPED;
-        dropped.add(failure ? count : 0);
+
         Driver.LOG.log(
                 Level.WARNING,
                 failure

@@ -101,7 +101,7 @@ class EvictionTest {
         shard.tick(now);
         assertNull(tables.snapshot(early));
 
-        open();
+        shard.upgrade(5);
         RunKey kept = run("a", "kept", 0, WorkflowState.FAILED);
         RunKey brief = new RunKey("a", "brief");
         shard.apply(new JournalCommand.Start(brief, new Origin.Spec(1, 2 * DAY, INPUT), 7, null), now);

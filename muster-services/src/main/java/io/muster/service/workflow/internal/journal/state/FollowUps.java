@@ -1,0 +1,63 @@
+package io.muster.service.workflow.internal.journal.state;
+
+import io.muster.service.internal.Levels;
+import io.muster.service.internal.Table;
+import io.muster.service.sharding.internal.PartContext;
+import io.muster.service.sharding.internal.PartTables;
+import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowState;
+import java.util.Objects;
+
+/**
+ * The jobs of one shard that were enqueued with {@code IfClosed.REPLACE} while a job with their key had already begun.
+ * Each replaces that job when it ends. Since command level 6.
+ */
+final class FollowUps {
+    private final Table<RunKey, Row> rows;
+
+    /** The first such start for a key, with its log time. Later ones merge with it. */
+    record Row(JournalCommand.Start start, long time) {}
+
+    FollowUps(PartTables tables) {
+        rows = tables.table(
+                "follow-ups",
+                RunKey.class,
+                Row.class,
+                (key, row) ->
+                        600L + key.key().length() + row.start.spec().input().size());
+    }
+
+    /** Stores a start whose key is taken, if it asks for a run that the existing job cannot give. */
+    void request(JournalCommand.Start start, JournalTables tables, PartContext<JournalCommand> context) {
+        JournalCommand.Launch launch = start.launch();
+        Execution open = tables.executions.find(start.key());
+        if (context.level() < Levels.TIME_OF_DAY || open == null || launch == null || !refreshes(launch)) {
+            return;
+        }
+        boolean waits = open.state() == WorkflowState.WAITING && open.length() == 0;
+        if (!waits && rows.find(start.key()) == null) {
+            rows.put(start.key(), new Row(start, context.entry().time().toEpochMilli()));
+        }
+    }
+
+    private static boolean refreshes(JournalCommand.Launch launch) {
+        return launch.ifClosed() == StartOptions.IfClosed.REPLACE
+                && launch.given().isJob()
+                && launch.given().schedule() == null;
+    }
+
+    /** Starts the follow-up of a job that has just closed. A caller that cancels a job cancels its follow-up too. */
+    void ended(RunEdit run, boolean atDeadline) {
+        Row row = rows.size() == 0 ? null : rows.remove(run.key);
+        boolean ran = run.state == WorkflowState.COMPLETED || run.state == WorkflowState.FAILED;
+        if (row != null && (ran || atDeadline)) {
+            JournalCommand.Launch asked = Objects.requireNonNull(row.start.launch());
+            long delay = Math.max(0, row.time + asked.delay() - run.logTime());
+            var launch = new JournalCommand.Launch(
+                    asked.given(), delay, asked.timeLimit(), asked.ifClosed(), null, asked.notBefore());
+            run.context.send(
+                    run.context.shard(),
+                    new JournalCommand.Start(run.key, row.start.spec(), row.start.inputHash(), null, launch));
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.muster.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.service.workflow.StartOptions;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Jobs with one key and {@code IfClosed.REPLACE} merge, and a run begins after each enqueue. */
+@Tag("slow")
+class MergedJobsTest extends WorkFixture {
+    private static final StartOptions REFRESH = StartOptions.DEFAULT.withIfClosed(StartOptions.IfClosed.REPLACE);
+
+    private void burst(int argument, StartOptions options, int seconds) {
+        for (int i = 0; i < 3; i++) {
+            node().jobs().of(Work::call).enqueue("k", argument, options);
+        }
+        run(seconds);
+    }
+
+    @Test
+    void waitingJobsMergeAndARunningOneGetsOneFollowUp() {
+        start(8);
+        StartOptions delayed = REFRESH.withDelay(Duration.ofSeconds(3));
+        burst(5, delayed, 20);
+        assertEquals(1, begun.size());
+
+        burst(5, delayed, 4);
+        burst(5, delayed, 25);
+        assertEquals(3, begun.size());
+        assertEquals(5, begun.get(2).minus(begun.get(1)).toSeconds());
+    }
+
+    @Test
+    void aFollowUpOutlastsAFailureButNotACancellationAndNeedsTheOption() {
+        start(8);
+        burst(-2, StartOptions.DEFAULT, 10);
+        assertEquals(1, begun.size());
+        burst(-2, REFRESH, 10);
+        assertEquals(3, begun.size());
+
+        burst(5, REFRESH, 1);
+        node().jobs().of(Work::call).cancel("k");
+        run(10);
+        assertEquals(4, begun.size());
+    }
+}

@@ -1,0 +1,129 @@
+package io.muster.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.job.Overlap;
+import io.muster.service.job.StoredSchedule;
+import io.muster.service.lock.Held;
+import io.muster.service.lock.internal.LockService;
+import io.muster.service.queue.QueueLimits;
+import io.muster.service.schedule.NextRun;
+import io.muster.service.schedule.Schedule;
+import io.muster.service.workflow.StartOptions;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Work is stuck exactly if it is due and nothing of its kind succeeds. */
+@Tag("slow")
+class StuckWorkTest extends WorkFixture {
+    private StartOptions queue(String name) {
+        node().queues().setLimits(name, QueueLimits.NONE.withConcurrency(1));
+        return StartOptions.DEFAULT.withQueue(name);
+    }
+
+    private void twoOrders(String how, StartOptions options) {
+        List.of("a", "b").forEach(key -> node().workflows().start(Order.class, options.queue() + key, how, options));
+    }
+
+    private void assertStuck(int seconds, String... expected) {
+        run(seconds);
+        assertEquals(List.of(expected), listed(ProblemKind.STUCK_WORK));
+    }
+
+    @Test
+    void aPartnerWhoseCallsTimeOutIsListedWithoutAGapUntilOneSucceeds() {
+        start(8);
+        StartOptions options = queue("partner");
+        for (int i = 0; i < 10; i++) {
+            node().jobs().of(Work::export).enqueue("k" + i, -30, options);
+        }
+        run(60);
+        for (int i = 0; i < 8; i++) {
+            assertStuck(5, "job:export: activity 'job:export' keeps failing: java.net.SocketTimeoutException");
+        }
+        node().jobs().of(Work::export).enqueue(0);
+        assertStuck(3);
+    }
+
+    @Test
+    void queuesAndSchedulesNameTheirWaitingHolders() {
+        start(8);
+        twoOrders("large", queue("orders"));
+        node().queues().setLimits("tenants", QueueLimits.NONE.withKeyConcurrency(1));
+        twoOrders("child large", StartOptions.DEFAULT.withQueue("tenants").withQueueKey("acme"));
+        node().storedSchedules()
+                .put(
+                        "audit",
+                        StoredSchedule.every(Duration.ofSeconds(5)).withOverlap(Overlap.SKIP),
+                        Order.class,
+                        "large",
+                        StartOptions.DEFAULT);
+        assertStuck(35);
+        assertStuck(
+                35,
+                "queue orders: it is held by order, which waits for signal 'approval'",
+                "queue tenants: it is held by order, which waits for child 'order'",
+                "stored schedule audit: it is held by order, which waits for signal 'approval'");
+
+        List.of("orders", "tenants").forEach(node().queues()::pause);
+        node().storedSchedules().pause("audit");
+        assertStuck(8);
+    }
+
+    @Test
+    void workThatIsLongPausedOrAtItsRateOrWhoseKindSucceedsIsNotListed() {
+        start(8);
+        twoOrders("child busy", queue("orders"));
+        StartOptions exports = queue("exports");
+        for (int i = 0; i < 3; i++) {
+            node().jobs().of(Work::export).enqueue("k" + i, 600, exports);
+            node().jobs().of(Work::limited).enqueue(i);
+        }
+        StartOptions paused = queue("paused");
+        node().queues().pause("paused");
+        node().storedSchedules()
+                .put("audit", StoredSchedule.every(Duration.ofSeconds(5)), Order.class, "large", paused);
+        node().schedules()
+                .register(
+                        "sweep",
+                        Schedule.every(Duration.ofSeconds(5)).withNextRun(NextRun.FROM_END),
+                        sweep -> new Work(node()).call(200));
+        List.of("n1", "n2").forEach(id -> cluster.on(id).locks().campaign("chair", held -> {}));
+        List.of(-1, 200).forEach(node().jobs().of(Work::retried)::enqueue);
+        for (int i = 0; i < 8; i++) {
+            node().jobs().of(Work::retried).enqueue(0);
+            assertStuck(10);
+        }
+    }
+
+    @Test
+    void anActivityThatGetsNoSlotNamesTheHolders() {
+        start(1);
+        List.of(600, 600).forEach(node().jobs().of(Work::export)::enqueue);
+        node().jobs().of(Work::call).enqueue(0);
+        assertStuck(50, "activity job:call: all activity slots of its node are held by job:export");
+    }
+
+    @Test
+    void aLockThatBlocksACallerIsListedUntilItsHoldIsRevoked() {
+        start(8);
+        Held held = node().locks().lock("export").tryAcquire().orElseThrow();
+        Held other = node().locks().lock("other").tryAcquire().orElseThrow();
+        var waiter =
+                cluster.fork("n2", () -> cluster.on("n2").locks().lock("export").acquire(Duration.ofHours(1)));
+        assertStuck(55, "lock export: callers wait while it is held by n1 with token " + held.token());
+
+        LockService locks = (LockService) cluster.on("n3").locks();
+        assertFalse(locks.revoke("export", other.token()));
+        assertTrue(locks.revoke("export", held.token()));
+        assertStuck(3);
+        assertTrue(cluster.sim().await(waiter).token() > held.token());
+        assertFalse(held.valid());
+        assertTrue(other.valid());
+    }
+}
