@@ -184,6 +184,7 @@ class WrongClockTest {
     @Test
     void newWorkKeepsItsTimesAfterALongErrorAndAfterARestart() throws Exception {
         clocks(YEAR, 25);
+        note("ahead", StartOptions.DEFAULT);
         clocks(Duration.ZERO, 3);
         for (int round = 0; round < 2; round++) {
             Instant due = now().plusSeconds(20);
