@@ -106,6 +106,9 @@ public final class ApplicationContent {
      */
     public ApplicationContent with(InputNames names, Map<String, String> properties, Set<String> local) {
         Map<String, Long> all = new HashMap<>(hashes);
+        if (!names.loadsResources()) {
+            all.keySet().removeIf(name -> isOfNode(name) && !names.mayRead(name));
+        }
         Set<String> leftOut = scans.stream()
                 .flatMap(scan -> scan.leftOut.stream())
                 .filter(names::mayRead)
@@ -119,6 +122,16 @@ public final class ApplicationContent {
             all.remove(PROPERTY + name);
         }
         return new ApplicationContent(roots, scans, listed, all, former);
+    }
+
+    /**
+     * Returns whether a file is a key or a log outside the application's archive. Clusters of earlier versions have such
+     * files, and their upgrade would otherwise give each node a release of its own.
+     */
+    private boolean isOfNode(String name) {
+        return ContentRules.isKeyOrLog(name)
+                && scans.stream().flatMap(scan -> scan.own.stream()).noneMatch(own -> own.files()
+                        .containsKey(name));
     }
 
     private void addResource(String name, boolean leftOut, Map<String, Long> all) {

@@ -16,6 +16,9 @@ final class ContentRules {
     private static final Pattern OTHER_CONFIGURATION = Pattern.compile("(muster|logging)\\.properties"
             + "|(log4j2?|logback)(-test)?\\.(properties|ya?ml|jso?n|xml|groovy)|(key|trust)store\\.(p12|jks)");
 
+    private static final Pattern KEYS_AND_LOGS = Pattern.compile(
+            ".*\\.(p12|pfx|jks|jceks|keystore|truststore|pem|crt|cer|der|key|log(\\.[\\d.-]+)?(\\.gz|\\.lck)?)");
+
     /** Matches the files that many jars have. No code reads only the first, so their order does not matter. */
     private static final Pattern IN_MANY_JARS =
             Pattern.compile("(?i)(META|OSGI)-INF/.*|.*module-info\\.class|(about|licen[cs]e|notice|readme)[^/]*");
@@ -44,6 +47,11 @@ final class ContentRules {
     /** Returns whether a runtime reads the application's properties from a file. */
     static boolean holdsProperties(String name) {
         return PROPERTIES.matcher(name).matches();
+    }
+
+    /** Returns whether a file is a key, a certificate or a log, of which each node usually has its own. */
+    static boolean isKeyOrLog(String name) {
+        return KEYS_AND_LOGS.matcher(name).matches();
     }
 
     /** Returns whether Quarkus generates a class path entry, which then differs between builds of one source. */

@@ -99,6 +99,11 @@ public final class InputNames {
         return files;
     }
 
+    /** Returns whether the code loads any resource, under whatever name. */
+    boolean loadsResources() {
+        return loadsResources;
+    }
+
     /** Returns whether the code can read a resource. Call this method after the last addition. */
     boolean mayRead(String file) {
         if (computedFile == null) {

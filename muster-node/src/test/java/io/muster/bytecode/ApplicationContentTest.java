@@ -131,6 +131,25 @@ class ApplicationContentTest {
         }
     }
 
+    @Test
+    void countsTheKeysAndLogsOfANodeOnlyIfACommandMayReadThem() throws Exception {
+        String source = "package shop; class Shop { public Object apply(String name) { return %s; } }";
+        build.compile(source.replace("%s", "name"));
+        assertEquals(hashBeside("tls/n1.p12", "a"), hashBeside("n2.log", "b"));
+        assertNotEquals(hashBeside("fees.txt", "a"), hashBeside("fees.txt", "b"));
+        for (String read : List.of("getClass().getResource(name)", "\"partner.pem\"")) {
+            build.compile(source.replace("%s", read));
+            assertNotEquals(hashBeside("partner.pem", "a"), hashBeside("partner.pem", "b"), read);
+        }
+    }
+
+    private long hashBeside(String file, String text) throws Exception {
+        Path beside = TestBuild.empty(directory).with(file, text).classes();
+        try (URLClassLoader loader = TestBuild.loader(build.classes(), beside)) {
+            return ApplicationContent.ofMachine(loader.loadClass("shop.Shop")).hash();
+        }
+    }
+
     private ApplicationContent content() throws Exception {
         try (URLClassLoader loader = TestBuild.loader(build.classes())) {
             return ApplicationContent.ofMachine(loader.loadClass("shop.Shop"));
