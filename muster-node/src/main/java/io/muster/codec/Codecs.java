@@ -9,6 +9,7 @@ import io.muster.codec.shape.SensitiveMembers;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.ShapeCache;
 import io.muster.codec.type.CodecProblem;
+import io.muster.codec.type.Losses;
 import io.muster.config.StorageKeys;
 import io.muster.spi.ValueCodec;
 import java.lang.reflect.Method;
@@ -52,13 +53,15 @@ public final class Codecs {
 
     /**
      * Makes all codecs that this JVM builds from now on store the classes of {@code muster.codec.json-types} as JSON.
+     * Also applies {@code muster.codec.accept-loss}.
      */
     public static void configure(MusterConfig config) {
-        String names = config.get(StorageKeys.CODEC_JSON_TYPES).orElse(null);
-        if (names != null) {
-            ShapeCache.storeAsJson(
-                    Stream.of(names.split(",", -1)).map(String::strip).toList());
-        }
+        config.get(StorageKeys.CODEC_JSON_TYPES).map(Codecs::split).ifPresent(ShapeCache::storeAsJson);
+        config.get(StorageKeys.CODEC_ACCEPT_LOSS).map(Codecs::split).ifPresent(Losses::acceptElementsOf);
+    }
+
+    private static List<String> split(String names) {
+        return Stream.of(names.split(",", -1)).map(String::strip).toList();
     }
 
     private static List<ValueCodec<?>> found() {

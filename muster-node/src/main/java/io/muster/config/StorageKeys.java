@@ -85,6 +85,11 @@ public final class StorageKeys {
             .describe("Full names of classes, separated by commas, that are stored as if they had `@StoredAsJson`."
                     + " It must be the same on all nodes.");
 
+    public static final ConfigKey<Optional<String>> CODEC_ACCEPT_LOSS = KEYS.text("muster.codec.accept-loss")
+            .optional()
+            .describe("State fields, such as `Shop.tags,Shop.prices`, that may lose elements when a node loads its"
+                    + " snapshot. Set it on all nodes, and only until they have taken their next snapshot.");
+
     public static final ConfigKey<Integer> BACKUP_COMPRESSION = KEYS.integer("muster.backup.compression", 0, 9)
             .byDefault("0")
             .describe("Level at which this node compresses its backups: 0 for none, 1 (fastest) to 9 (smallest).");

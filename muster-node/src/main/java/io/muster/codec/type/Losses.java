@@ -1,9 +1,11 @@
 package io.muster.codec.type;
 
 import io.muster.codec.msgpack.Unpacker;
+import java.lang.System.Logger;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Losses implements AutoCloseable {
 
+    private static final Logger LOG = System.getLogger("io.muster.codec");
     private static final int NAMES_MAX = 64;
     private static final String OF_BEAN = " of a deleted bean";
     private static final String ELEMENTS = "elements of ";
@@ -21,6 +24,9 @@ public final class Losses implements AutoCloseable {
     private static final String KEEP_ELEMENTS =
             "Restore the comparator, equals, constructor or size limit that kept all elements";
     private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
+
+    /** The fields in {@code muster.codec.accept-loss}. They apply to all nodes in this JVM. */
+    private static final Set<String> ACCEPTED = ConcurrentHashMap.newKeySet();
 
     /** The encodings of nil, false, 0, an empty string, array, map and byte string, and both kinds of 0.0. */
     private static final byte[][] EMPTY = {
@@ -43,6 +49,7 @@ public final class Losses implements AutoCloseable {
     // The members that had a value, and that @Dropped names.
     private Set<String> dropped = Set.of();
     private boolean warns;
+    private boolean undoes;
 
     private Losses(boolean acceptsRenames) {
         this.acceptsRenames = acceptsRenames;
@@ -83,6 +90,22 @@ public final class Losses implements AutoCloseable {
         return open(losses);
     }
 
+    /**
+     * Restores the state from before a failed write, and logs lost elements. Refusing them would halt every replica at
+     * that entry, also in a log that an earlier version of Muster has applied.
+     */
+    public static void undo(Runnable restore) {
+        try (Losses losses = observe()) {
+            losses.undoes = true;
+            restore.run();
+        }
+    }
+
+    /** Lets later loads in this JVM lose elements of some fields. A trial still reports them. */
+    public static void acceptElementsOf(List<String> fields) {
+        ACCEPTED.addAll(fields);
+    }
+
     boolean warns() {
         return warns;
     }
@@ -115,13 +138,21 @@ public final class Losses implements AutoCloseable {
     /**
      * Records that a container in a field of a state holds fewer elements than were stored.
      *
-     * @throws RuntimeException unless the caller of {@link #tolerate} judges the loss
+     * @throws RuntimeException unless the caller of {@link #tolerate} judges the loss, or the loss is accepted
      */
     public static void addElements(Unpacker in, String field) {
-        if (!areTolerated()) {
-            throw in.malformed("this build would lose " + ELEMENTS + field + ". " + KEEP_ELEMENTS);
+        Losses losses = CURRENT.get();
+        if (areTolerated()) {
+            add(ELEMENTS + field);
+        } else if (ACCEPTED.contains(field) || (losses != null && losses.undoes)) {
+            LOG.log(
+                    Logger.Level.WARNING,
+                    "restoring the state has lost " + ELEMENTS + field
+                            + ". Check that no write changes a key inside a set or map");
+        } else {
+            throw in.malformed("this build would lose " + ELEMENTS + field + ". " + KEEP_ELEMENTS
+                    + ". If a write has made two keys equal, restart all nodes with muster.codec.accept-loss=" + field);
         }
-        add(ELEMENTS + field);
     }
 
     void addDropped(String member) {

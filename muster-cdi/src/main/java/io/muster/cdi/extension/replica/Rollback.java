@@ -4,6 +4,7 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.LiveState;
+import io.muster.codec.type.Losses;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ final class Rollback {
         for (Saved each : saved) {
             each.beans().forEach(BeanState::reset);
             Unpacker in = new Unpacker(each.bytes());
-            each.beans().forEach(state -> state.read(in));
+            Losses.undo(() -> each.beans().forEach(state -> state.read(in)));
         }
         // A cache may hold what the write has put there, or objects that the restore has replaced.
         owners.forEach(instances::resetCaches);
