@@ -125,7 +125,7 @@ public final class ApplicationContent {
     }
 
     /**
-     * Returns whether a file is a key or a log outside the application's archive. Clusters of earlier versions have such
+     * Returns whether a file is a key or a log outside the application's archive. Older clusters have such
      * files, and their upgrade would otherwise give each node a release of its own.
      */
     private boolean isOfNode(String name) {
