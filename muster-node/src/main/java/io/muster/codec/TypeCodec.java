@@ -1,5 +1,8 @@
 package io.muster.codec;
 
+import java.util.Collection;
+import java.util.Map;
+import io.muster.codec.shape.PlainCopies;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.OrderPolicy;
@@ -269,11 +272,31 @@ public final class TypeCodec<T> {
      * @throws io.muster.ApplicationFailedException if the value is the result of a read, and cannot be copied
      */
     public @Nullable T copy(@Nullable T value) {
-        if (immutable || value == null) {
-            return value;
-        }
+return beginCopy(value).get();
+}
+
+    /** Does the part of {@link #copy} during which the value must not change. The supplier does the rest. */
+    @SuppressWarnings("unchecked") // the copy has the type of the shape
+    public Supplier<@Nullable T> beginCopy(@Nullable T value) {
+        if (immutable || value == null) { return () -> value; }
+        Supplier<Object> shared = value instanceof Collection || value instanceof Map ? beginPlainCopy(value) : null;
+        if (shared != null) { return () -> (T) (form == null ? shared.get() : form.unpack().apply(shared.get())); }
         try {
-            return decodeCopy(encodeCopy(value));
+            byte[] bytes = encodeCopy(value);
+            return () -> endCopy(bytes);
+        } catch (NotEncodableException e) {
+            throw form == null ? e : FailureCodec.ofResult(e, false);
+        }
+    }
+
+    private @Nullable Supplier<Object> beginPlainCopy(Object value) {
+        Object packed = form == null ? value : form.pack().apply(value);
+        return packed == null ? null : PlainCopies.begin(shape, packed);
+    }
+
+    private @Nullable T endCopy(byte[] bytes) {
+        try {
+            return decodeCopy(bytes);
         } catch (NotEncodableException | MalformedValueException e) {
             throw form == null ? e : FailureCodec.ofResult(e, false);
         }

@@ -257,11 +257,10 @@ public final class CallRouter {
     // --- reads ---
 
     /** The outcome of a read, as a value because a supplier cannot throw a checked exception. */
-    private record Answer(@Nullable Object value, @Nullable Throwable thrown) {
+    private record Answer(Supplier<? extends @Nullable Object> value, @Nullable Throwable thrown) {
         @Nullable
         Object open() throws Exception {
-            if (thrown == null) {
-                return value;
+            if (thrown == null) { return value.get();
             }
             if (thrown instanceof Exception exception) {
                 throw exception;
@@ -345,10 +344,10 @@ public final class CallRouter {
             BeanStateMachine machine = Objects.requireNonNull(machines.get(bean.group()));
             ReplicaScope scope = new ReplicaScope(identity, bean.group(), null, machine.lastTime());
             try {
-                return new Answer(
-                        scope.run(() -> copied(method, method.invoker().invoke(target, arguments))), null);
+                Object copy = scope.run(() -> copied(method, method.invoker().invoke(target, arguments)));
+return new Answer((Supplier<?>) Objects.requireNonNull(copy), null);
             } catch (Throwable e) {
-                return new Answer(null, e);
+                return new Answer(() -> null, e);
             }
         }
 
@@ -372,15 +371,16 @@ public final class CallRouter {
         @Override
         public Answer decode(byte[] result) {
             try {
-                return new Answer(ResultCodec.open(method, result, 0), null);
+                Object value = ResultCodec.open(method, result, 0);
+return new Answer(() -> value, null);
             } catch (Throwable e) {
-                return new Answer(null, e);
+                return new Answer(() -> null, e);
             }
         }
     }
 
-    /** Copies a result, so that it shares nothing with the state after the lock is released. */
-    private static @Nullable Object copied(ReadMethod method, @Nullable Object returned) throws Throwable {
+    /** Begins to copy a result, so that it shares nothing mutable with the state after the lock is released. */
+    private static Supplier<@Nullable Object> copied(ReadMethod method, @Nullable Object returned) throws Throwable {
         Object value = returned;
         if (method.invoker().isAsync() && returned instanceof CompletionStage<?> stage) {
             CompletableFuture<?> future = stage.toCompletableFuture();
@@ -394,6 +394,6 @@ public final class CallRouter {
             }
         }
         TypeCodec<Object> codec = method.result();
-        return codec == null ? null : codec.copy(value);
+        return codec == null ? () -> null : codec.beginCopy(value);
     }
 }
