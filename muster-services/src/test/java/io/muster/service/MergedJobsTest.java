@@ -2,6 +2,7 @@ package io.muster.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.service.job.JobOptions;
 import io.muster.service.workflow.StartOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -11,6 +12,21 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class MergedJobsTest extends WorkFixture {
     private static final StartOptions REFRESH = StartOptions.DEFAULT.withIfClosed(StartOptions.IfClosed.REPLACE);
+
+    record Product(int id) {}
+
+    record RankedProduct(int id, int rank) {}
+
+    /** One job before and after its argument has gained a field. */
+    public record Index(Work work) {
+        public void before(Product product) throws Exception {
+            work.call(5);
+        }
+
+        public void after(RankedProduct product) throws Exception {
+            work.call(5);
+        }
+    }
 
     private void burst(int argument, StartOptions options, int seconds) {
         for (int i = 0; i < 3; i++) {
@@ -44,5 +60,23 @@ class MergedJobsTest extends WorkFixture {
         node().jobs().of(Work::call).cancel("k");
         run(10);
         assertEquals(4, begun.size());
+    }
+
+    @Test
+    void aRunFollowsAlsoIfTheArgumentHasGainedAField() {
+        start(8);
+        for (String id : cluster.sim().ids()) {
+            Services on = cluster.on(id);
+            on.jobs()
+                    .register(
+                            new Index(new Work(on)),
+                            id.equals("n1") ? "before" : "after",
+                            JobOptions.DEFAULT.withName("index"));
+        }
+        node().jobs().of(Index::before).enqueue("k", new Product(1), REFRESH);
+        run(2);
+        cluster.on("n2").jobs().of(Index::after).enqueue("k", new RankedProduct(1, 0), REFRESH);
+        run(15);
+        assertEquals(2, begun.size());
     }
 }

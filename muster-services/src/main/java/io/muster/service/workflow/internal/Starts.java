@@ -89,7 +89,7 @@ public final class Starts {
             if (refused.reason() != ServiceException.Reason.CONFLICT) {
                 throw refused;
             }
-            return sameStart(type, key, input).orElseThrow(() -> refused);
+            return sameStart(type, key, input, launch).orElseThrow(() -> refused);
         }
     }
 
@@ -97,11 +97,35 @@ public final class Starts {
      * Returns the existing execution if its decoded input is equal. Engines compare only bytes, which change when the
      * input's class gains a field.
      */
-    private Optional<WorkflowEngine.Launched> sameStart(WorkflowType type, String key, Bytes input) {
+    private Optional<WorkflowEngine.Launched> sameStart(
+            WorkflowType type, String key, Bytes input, WorkflowEngine.Launch launch) {
         return engine.execution(type.name(), key)
                 .started()
                 .filter(first -> type.sameInput(first.input(), input))
-                .map(first -> new WorkflowEngine.Launched(first.runId(), false));
+                .map(first -> type.job() && launch.options().ifClosed() == StartOptions.IfClosed.REPLACE
+                        ? refresh(type, key, first.input(), launch)
+                        : new WorkflowEngine.Launched(first.runId(), false));
+    }
+
+    /** Repeats a refused enqueue with the bytes that the open job has, because a run must still follow it. */
+    private WorkflowEngine.Launched refresh(WorkflowType type, String key, Bytes input, WorkflowEngine.Launch refused) {
+        // The shard keeps the refusal under the first idempotency key.
+        String once = refused.idempotencyKey() == null ? null : refused.idempotencyKey() + "+";
+        return engine.start(
+                type,
+                key,
+                input,
+                new WorkflowEngine.Launch(refused.options(), refused.context(), null, refused.order(), once, false));
+    }
+
+    private static WorkflowEngine.Launch launchOf(StoredStart stored, @Nullable String idempotencyKey) {
+        return new WorkflowEngine.Launch(
+                stored.options().restored(),
+                stored.context(),
+                null,
+                stored.order(),
+                idempotencyKey,
+                stored.keyWindow() == StoredStart.GENERATED_KEY);
     }
 
     /**
@@ -119,13 +143,7 @@ public final class Starts {
                     ServiceException.Reason.UNAVAILABLE,
                     "this node lacks the code of '" + stored.type() + "': deploy it under that name");
         }
-        var launch = new WorkflowEngine.Launch(
-                stored.options().restored(),
-                stored.context(),
-                null,
-                stored.order(),
-                idempotencyKey,
-                stored.keyWindow() == StoredStart.GENERATED_KEY);
+        WorkflowEngine.Launch launch = launchOf(stored, idempotencyKey);
         try {
             WorkflowEngine.Launched launched = start(type, key, stored.input(), launch);
             // Reports only a new execution, because the key window of an existing one may be almost over.
@@ -208,7 +226,8 @@ public final class Starts {
         for (int i = 0; i < keys.size(); i++) {
             if (outcomes.get(i) == StartOutcome.CONFLICT
                     && starts.get(i).options().ifClosed() != StartOptions.IfClosed.REFUSE
-                    && sameStart(type, keys.get(i), starts.get(i).input()).isPresent()) {
+                    && sameStart(type, keys.get(i), starts.get(i).input(), launchOf(starts.get(i), null))
+                            .isPresent()) {
                 outcomes.set(i, StartOutcome.EXISTS);
             }
         }
