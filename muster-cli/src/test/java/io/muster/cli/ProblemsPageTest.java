@@ -94,9 +94,13 @@ class ProblemsPageTest {
             members();
             waitingSwitch();
             browser.awaitText("#problems", "Nothing needs attention");
-            // These take days or a rollback, so AttentionTest and DeploymentsTest have them in virtual time.
+            // These take a long time, a rollback or a wrong clock, which this cluster cannot offer.
             assertEquals(
-                    EnumSet.complementOf(EnumSet.of(ProblemKind.FAILURE_DROPPED, ProblemKind.COMPENSATION_SKIPPED)),
+                    EnumSet.complementOf(EnumSet.of(
+                            ProblemKind.FAILURE_DROPPED,
+                            ProblemKind.COMPENSATION_SKIPPED,
+                            ProblemKind.WRONG_CLOCK,
+                            ProblemKind.LASTING_STANDBY)),
                     repaired);
             for (Object line : (List<?>) browser.post("/se/log", Map.of("type", "browser"))) {
                 assertEquals("network", ((Map<?, ?>) line).get("source"), line::toString);
