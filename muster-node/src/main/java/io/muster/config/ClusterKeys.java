@@ -209,7 +209,7 @@ public final class ClusterKeys {
                     + " further ahead stamps this bound instead, and warns.");
 
     public static final ConfigKey<Duration> CLOCK_STEP_WAIT = KEYS.duration("muster.clock.step-wait")
-            .byDefault("5m")
+            .byDefault("20s", "20s", "5m")
             .describe("How long a forward jump of a running node's clock must last before log time follows it.");
 
     public static final ConfigKey<String> DIVERGENCE = KEYS.choice("muster.divergence", "repair", "report")

@@ -52,7 +52,7 @@ final class ReleasedCluster implements AutoCloseable {
     private static MusterNode.Builder configured() {
         return MusterNode.builder()
                 .preset(Preset.TESTING)
-                // The tests move the clocks on purpose.
+                // The tests move the clocks on purpose, and need not wait.
                 .property("muster.clock.step-wait", "1ms")
                 .host("127.0.0.1")
                 .electionTimeout(Duration.ofSeconds(1))

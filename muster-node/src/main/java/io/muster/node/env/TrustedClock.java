@@ -41,7 +41,7 @@ public final class TrustedClock {
     public synchronized long millis() {
         long now = monotonic();
         long offset = environment.clock().millis() - now;
-        if (trusted != NONE && now >= STARTUP_MILLIS && Math.abs(offset - trusted) > tolerance) {
+        if (trusted != NONE && now >= STARTUP_MILLIS && Math.abs(offset - trusted) > tolerance && !catchesUp(offset)) {
             if (stepped == NONE || Math.abs(offset - stepped) > tolerance) {
                 stepped = offset;
                 steppedAt = now;
@@ -53,6 +53,11 @@ public final class TrustedClock {
         trusted = offset;
         stepped = NONE;
         return now + offset;
+    }
+
+    /** Returns whether a step brings a clock that was behind to the voters' time, as after a pause of its machine. */
+    private boolean catchesUp(long offset) {
+        return ofVoters != NONE && ofVoters - trusted > tolerance && Math.abs(offset - ofVoters) <= tolerance;
     }
 
     /** Records the median of the voters' times. */

@@ -25,9 +25,10 @@ class ClockGuardTest {
     private final List<Query> queries = new ArrayList<>();
     private long elapsed;
     private long error;
+    private String preset = "production";
 
     private ClockGuard guard(Long... peers) {
-        Map<String, String> keys = Map.of("muster.node.id", "n1");
+        Map<String, String> keys = Map.of("muster.node.id", "n1", "muster.preset", preset);
         ClockGuard guard =
                 new ClockGuard(MusterConfig.read(keys::get, keys.keySet()).orThrow(), new NodeEnvironment() {
                     @Override
@@ -122,5 +123,35 @@ class ClockGuardTest {
         queries.forEach(
                 query -> guard.received(query.peer, new DirectCall.Clock(query.call.token(), true, answeredAt)));
         assertEquals(now(), guard.millis());
+    }
+
+    @Test
+    void aJumpCountsAtOnceOnlyIfItReachesTheTimeOfTheVoters() {
+        error = -YEAR;
+        ClockGuard guard = guard(2L, 3L);
+        guard.note(2, now());
+        guard.note(3, now());
+        run(guard, 11_000);
+
+        error = YEAR;
+        assertEquals(now() - YEAR, guard.millis());
+        error = 0;
+        assertEquals(now(), guard.millis());
+        assertEquals(0, guard.clock().ignoredStep());
+    }
+
+    @Test
+    void aNodeOfADeveloperOrATestFollowsAJumpWithinHalfAMinute() {
+        for (String name : List.of("development", "testing", "production")) {
+            preset = name;
+            error = 0;
+            ClockGuard guard = guard();
+            run(guard, 11_000);
+            error = YEAR;
+            run(guard, 10_000);
+            assertEquals(now(), guard.millis(), name);
+            run(guard, 20_000);
+            assertEquals(now() + (name.equals("production") ? 0 : YEAR), guard.millis(), name);
+        }
     }
 }

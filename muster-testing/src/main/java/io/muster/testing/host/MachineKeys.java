@@ -17,6 +17,8 @@ final class MachineKeys {
     static Map<String, String> of(SimWorld world, SimNode node, Map<String, String> ofTest) {
         Map<String, String> keys = new TreeMap<>();
         keys.put("muster.preset", "testing");
+        // A simulated clock jumps only as a fault, which a node must treat as in production.
+        keys.put("muster.clock.step-wait", "5m");
         // Simulated disks are held in memory, and a node keeps several segments.
         keys.put("muster.limits.command-size", "256KiB");
         keys.put("muster.log.segment-size", "2MiB");
