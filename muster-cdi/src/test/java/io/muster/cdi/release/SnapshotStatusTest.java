@@ -45,8 +45,8 @@ class SnapshotStatusTest {
         }
 
         @Write
-        public void cycle(boolean present) {
-            all.getLast().parent = present ? all.getLast() : null;
+        public void anonymous(boolean present) {
+            all.getLast().parent = present ? new Company() {} : null;
         }
 
         @Write
@@ -75,9 +75,9 @@ class SnapshotStatusTest {
             cluster.startAll(Customers.class);
             Customers customers = cluster.on(1, Customers.class);
             customers.add(1);
-            customers.cycle(true);
-            awaitWarning(cluster, "MUSTER-0660 .*Customers.all.*@ObjectGraph.*");
-            customers.cycle(false);
+            customers.anonymous(true);
+            awaitWarning(cluster, "MUSTER-0660 .*Customers.all.*static nested class.*");
+            customers.anonymous(false);
             customers.view(true);
             awaitWarning(cluster, "MUSTER-0661 .*Customers.first.*Store a copy.*");
             customers.view(false);
@@ -85,11 +85,11 @@ class SnapshotStatusTest {
 
             // Only a snapshot looks this far.
             customers.add(30_000);
-            customers.cycle(true);
+            customers.anonymous(true);
             assertThrows(RuntimeException.class, () -> snapshot(cluster, 1));
-            awaitWarning(cluster, "MUSTER-0660 .*Customers.all.*@ObjectGraph.*");
+            awaitWarning(cluster, "MUSTER-0660 .*Customers.all.*static nested class.*");
             assertTrue(cluster.status(1).ready());
-            customers.cycle(false);
+            customers.anonymous(false);
             snapshot(cluster, 1);
             awaitWarning(cluster, "null");
         }
