@@ -3,6 +3,7 @@ package io.muster.temporal;
 import com.google.protobuf.util.Durations;
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.LogClock;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
@@ -35,7 +36,7 @@ record Starter(Host host, Server server, Executions executions) {
         long deadline = options.deadline()
                 .or(() -> options.timeLimit()
                         .map(limit ->
-                                host.clock().instant().plus(options.delay()).plus(limit)))
+                                LogClock.timeOfDay(host).plus(options.delay()).plus(limit)))
                 .map(Instant::toEpochMilli)
                 .orElse(0L);
         Stored.Origin origin = origin(
@@ -85,7 +86,7 @@ record Starter(Host host, Server server, Executions executions) {
                 .orElseThrow(() -> Refusals.unfit(
                         info.type(), info.key(), "no longer has its first input: delete it, and start it again"));
         Stored.Given given = closed.origin().given();
-        long deadline = given.deadline() > host.clock().millis() ? given.deadline() : 0;
+        long deadline = given.deadline() > LogClock.timeOfDay(host).toEpochMilli() ? given.deadline() : 0;
         Stored.Origin origin =
                 origin(version, input, new Stored.Given(given.attributes(), given.context(), deadline, ""));
         if (!create(

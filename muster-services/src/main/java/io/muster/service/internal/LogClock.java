@@ -67,9 +67,11 @@ public final class LogClock {
         return host.system().logTime(timeOfDay(host));
     }
 
-    /** Returns the time of day by which the services work. */
+    /** Returns the time of day by which the services work. Only the host of a node corrects its clock. */
     public static Instant timeOfDay(Host host) {
-        return Instant.ofEpochMilli(of(host).timeOfDay());
+        return host.system() instanceof NodeClock clock
+                ? Instant.ofEpochMilli(clock.timeOfDay())
+                : host.clock().instant();
     }
 
     /** Returns the clock of a node. */

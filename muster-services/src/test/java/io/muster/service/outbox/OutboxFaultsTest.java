@@ -147,4 +147,20 @@ class OutboxFaultsTest extends OutboxFixture {
         IntStream.range(0, 6).forEach(round -> assertEquals(items, published("t" + round)));
         assertEquals(0, rows());
     }
+
+    @Test
+    void aShortClockErrorDoesNotMakeARowInDoubtADeadLetter() throws SQLException {
+        open();
+        pass(10);
+        fails = sql -> sql.startsWith(DELETE);
+        publish("t", "sent");
+        pass(0.5);
+        cluster.sim().ids().forEach(id -> cluster.sim().clockOffset(id, Duration.ofDays(2)));
+        cluster.sim().crash("n1");
+        fails = sql -> false;
+        pass(18);
+
+        assertEquals(0, rows());
+        assertEquals(List.of("sent"), published("t"));
+    }
 }

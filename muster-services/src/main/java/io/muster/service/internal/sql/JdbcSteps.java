@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
@@ -185,7 +186,8 @@ public final class JdbcSteps implements SqlSteps {
             return new Stalled("the row of " + shard + " in muster_fence was lowered or removed");
         }
         String key = cluster + "/" + step.key();
-        EffectTables.Effect earlier = tables.claim(key, shard, host().clock().millis());
+        EffectTables.Effect earlier =
+                tables.claim(key, shard, LogClock.timeOfDay(host()).toEpochMilli());
         SqlOperation operation = step.operation();
         if (earlier != null) {
             return operation == null ? new Committed(earlier.result()) : operation.outcomeIn(earlier, key);
@@ -217,7 +219,7 @@ public final class JdbcSteps implements SqlSteps {
         if (source == null || !tablesExist || !due(shard + "/" + prefix, SWEEP_EVERY)) {
             return;
         }
-        long before = host().clock().millis() - KEPT.toMillis();
+        long before = LogClock.timeOfDay(host()).toEpochMilli() - KEPT.toMillis();
         int own = cluster.length() + 1;
         host().start("muster-sql-sweep", () -> {
             Result result = new SqlAttempt(host(), SWEEP_EVERY.dividedBy(2)).run(source, tables -> {

@@ -4,6 +4,7 @@ import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.sharding.internal.ShardModule;
@@ -68,7 +69,8 @@ final class KeyReleases {
      */
     boolean mayRepeatDeleted(Row row, RowAction.Start start) {
         // The key of a recent row cannot have been released. Only half the delay counts, because clocks differ.
-        if (row.keyNumber() > 0 || host.clock().millis() - row.created() < CHECK_AFTER.toMillis() / 2) {
+        if (row.keyNumber() > 0
+                || LogClock.timeOfDay(host).toEpochMilli() - row.created() < CHECK_AFTER.toMillis() / 2) {
             return false;
         }
         String type = start.start().type();

@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.config.ServiceKeys;
@@ -126,7 +127,7 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
         node.telemetry().gauge("muster_outbox_dead_letters", () -> survey.dead());
         node.telemetry().gauge("muster_outbox_oldest_seconds", () -> {
             OutboxTable.Oldest oldest = survey.oldest();
-            return oldest == null ? 0 : Math.max(0, host.clock().millis() - oldest.created()) / 1000;
+            return oldest == null ? 0 : Math.max(0, LogClock.timeOfDay(host).toEpochMilli() - oldest.created()) / 1000;
         });
         nextSurvey = host.nanoTime();
         monitor.start(this::monitor);

@@ -2,6 +2,7 @@ package io.muster.service.outbox.internal;
 
 import io.muster.Host;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.Dialect;
@@ -63,7 +64,7 @@ final class OutboxTable {
     }
 
     private long now() {
-        return host.clock().millis();
+        return LogClock.timeOfDay(host).toEpochMilli();
     }
 
     /**

@@ -5,6 +5,7 @@ import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.workflow.internal.Starts;
 import java.lang.System.Logger.Level;
@@ -98,7 +99,7 @@ final class Relay {
     }
 
     private Duration backoff(Row row) {
-        Duration backoff = Duration.ofMillis((host.clock().millis() - row.created()) / 4);
+        Duration backoff = Duration.ofMillis((LogClock.timeOfDay(host).toEpochMilli() - row.created()) / 4);
         return Waits.max(BACKOFF_MIN, Waits.min(backoff, BACKOFF_MAX));
     }
 
@@ -107,7 +108,7 @@ final class Relay {
         if (undeleted.contains(row.id())) {
             return delete(row.id());
         }
-        long now = host.clock().millis();
+        long now = LogClock.timeOfDay(host).toEpochMilli();
         if (row.doubtSince() != 0 && now - row.doubtSince() > doubtMax.toMillis()) {
             bury(
                     row,

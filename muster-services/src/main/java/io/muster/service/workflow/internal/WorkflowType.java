@@ -7,6 +7,7 @@ import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
 import io.muster.service.workflow.WorkflowCode;
@@ -95,7 +96,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
     }
 
     Instant now() {
-        return catalog.monitor().host().clock().instant();
+        return LogClock.timeOfDay(catalog.monitor().host());
     }
 
     /** Returns the milliseconds for which the key of a closed execution stays taken, or 0 for the retention. */

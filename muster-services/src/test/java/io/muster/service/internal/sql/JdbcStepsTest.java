@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Host;
 import io.muster.MusterConfig;
+import io.muster.apply.NodeClock;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.spi.SystemTasks;
 import io.muster.testing.process.Await;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
@@ -48,6 +50,7 @@ class JdbcStepsTest {
     static final Bytes ONE = Bytes.of(new byte[] {1});
 
     final List<Thread> threads = new CopyOnWriteArrayList<>();
+    volatile boolean ignoresOffset;
     volatile Duration clockOffset = Duration.ZERO;
     DataSource database;
     JdbcSteps steps;
@@ -96,6 +99,19 @@ class JdbcStepsTest {
         JdbcSteps made = new JdbcSteps("test", shared);
         shared.use(source);
         host = new Host() {
+            @Override
+            public SystemTasks system() {
+                SystemTasks tasks = Host.super.system();
+                return !ignoresOffset
+                        ? tasks
+                        : (SystemTasks) Proxy.newProxyInstance(
+                                JdbcStepsTest.class.getClassLoader(),
+                                new Class<?>[] {SystemTasks.class, NodeClock.class},
+                                (self, method, arguments) -> method.getName().equals("timeOfDay")
+                                        ? System.currentTimeMillis()
+                                        : method.invoke(tasks, arguments));
+            }
+
             @Override
             public long nanoTime() {
                 return System.nanoTime();
@@ -429,5 +445,15 @@ class JdbcStepsTest {
         steps.sweep("shard", "e/", "e/open"::equals);
         awaitBackgroundWork();
         assertEquals(List.of(3, 0), List.of(rows("muster_effect"), rows("muster_effect where step = 'test/e/done'")));
+    }
+
+    @Test
+    void theSweepFollowsTheCorrectedClock() throws InterruptedException {
+        steps.run(step(1, "e/done"), JdbcStepsTest::book);
+        ignoresOffset = true;
+        clockOffset = Duration.ofDays(8);
+        steps.sweep("shard", "e/", key -> false);
+        awaitBackgroundWork();
+        assertEquals(1, rows("muster_effect"));
     }
 }

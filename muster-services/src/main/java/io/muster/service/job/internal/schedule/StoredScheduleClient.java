@@ -232,7 +232,7 @@ public final class StoredScheduleClient implements StoredSchedules {
     public void backfill(String name, Instant from, Instant to) {
         if (!from.isAfter(Instant.EPOCH)
                 || to.isBefore(from)
-                || from.isAfter(client.node().host().clock().instant())) {
+                || from.isAfter(LogClock.timeOfDay(client.node().host()))) {
             throw new IllegalArgumentException(
                     "a backfill from " + from + " to " + to + ": use a period that begins in the past, after 1970");
         }

@@ -9,6 +9,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.queue.internal.QueueClient;
 import io.muster.service.sharding.internal.PartClient;
@@ -152,7 +153,8 @@ final class JournalStarter {
 
     private boolean waitsAtOnce(StoredStart start) {
         return start.options().delay() == 0
-                && start.options().startAt() <= client.node().host().clock().millis();
+                && start.options().startAt()
+                        <= LogClock.timeOfDay(client.node().host()).toEpochMilli();
     }
 
     /**
