@@ -83,4 +83,20 @@ class FailureLifeTest extends WorkFixture {
         assertEquals(0, count(ProblemKind.FAILURE_DROPPED) + count(ProblemKind.FAILED_WORK));
         assertTrue(open.find().isPresent());
     }
+
+    @Test
+    void deletingTheFailuresKeepsRejections() {
+        start(8);
+        var rejected = node().workflows().start(Order.class, "own", "declined");
+        node().workflows().start(Order.class, "parent", "child declined");
+        assertEquals(1, count(ProblemKind.FAILED_WORK));
+        WorkflowModule module = node().unwrap(WorkflowModule.class);
+
+        module.deletePage(WorkflowSearch.ALL.withState(WorkflowState.FAILED), Optional.empty(), false);
+        assertEquals(0, count(ProblemKind.FAILED_WORK));
+        assertTrue(rejected.find().isPresent());
+
+        module.deletePage(WorkflowSearch.ALL.withType("order"), Optional.empty(), false);
+        assertEquals(0, failed());
+    }
 }

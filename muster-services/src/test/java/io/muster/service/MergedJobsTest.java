@@ -2,9 +2,12 @@ package io.muster.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.job.JobOptions;
 import io.muster.service.workflow.StartOptions;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,5 +81,30 @@ class MergedJobsTest extends WorkFixture {
         cluster.on("n2").jobs().of(Index::after).enqueue("k", new RankedProduct(1, 0), REFRESH);
         run(15);
         assertEquals(2, begun.size());
+    }
+
+    @Test
+    void joinWaitsForTheStoredFollowUpButNotForLaterRefreshes() throws Exception {
+        start(8);
+        burst(5, REFRESH, 1);
+        var host = node().node().host();
+        host.start("refreshes", () -> {
+            for (int i = 0; i < 25; i++) {
+                node().jobs().of(Work::call).enqueue("k", 5, REFRESH);
+                Waits.doneUninterruptibly(host, new CompletableFuture<>(), Duration.ofSeconds(1));
+            }
+        });
+        node().jobs().of(Work::call).enqueue("k", 5, REFRESH).join(Duration.ofSeconds(20));
+        assertEquals(5, cluster.sim().now().minus(begun.get(1)).toSeconds());
+        run(20);
+    }
+
+    @Test
+    void aFailureThatAFollowUpReplacesIsListedAsDropped() {
+        start(8);
+        burst(1, REFRESH, 10);
+        assertEquals(0, listed(ProblemKind.FAILURE_DROPPED).size());
+        burst(-2, REFRESH, 10);
+        assertEquals(1, listed(ProblemKind.FAILURE_DROPPED).size());
     }
 }

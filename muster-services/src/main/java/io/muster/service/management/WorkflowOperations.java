@@ -222,7 +222,9 @@ public final class WorkflowOperations {
 
     /**
      * Deletes all closed executions that a search finds, like {@link #applyToAll}. A search by at most a type and a
-     * state also removes the matching dropped failures and skipped compensations from the list of problems.
+     * state also removes the matching dropped failures and skipped compensations from the list of problems. On the
+     * built-in engine, a search for the state {@code FAILED} leaves the executions whose own code has thrown a
+     * {@code WorkflowFailure}.
      */
     public WorkflowSearch.Progress deleteAll(
             WorkflowSearch search, boolean all, boolean dryRun, Consumer<WorkflowSearch.Progress> onProgress)

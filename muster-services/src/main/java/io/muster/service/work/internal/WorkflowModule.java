@@ -23,6 +23,7 @@ import io.muster.service.sharding.internal.ShardModule;
 import io.muster.service.sharding.internal.ShardPart;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowSearch;
+import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.BulkActions;
 import io.muster.service.workflow.internal.EngineChoice;
 import io.muster.service.workflow.internal.WorkflowCatalog;
@@ -147,7 +148,11 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
     /** Deletes the closed executions on one page of a search. The last page also removes the matching listed losses. */
     public WorkflowSearch.Progress deletePage(
             WorkflowSearch search, Optional<Predicate<WorkflowInfo>> only, boolean dryRun) {
-        WorkflowSearch.Progress page = BulkActions.delete(engine(), search, only.orElse(info -> true), dryRun);
+        // This filter is the remedy for listed failures, so it must not free the keys of business outcomes.
+        boolean keepsRejections = search.state() == WorkflowState.FAILED;
+        Predicate<WorkflowInfo> wanted = only.orElse(info -> true)
+                .and(info -> !keepsRejections || !started().problems().isRejection(info));
+        WorkflowSearch.Progress page = BulkActions.delete(engine(), search, wanted, dryRun);
         return page.cursor().isEmpty() && only.isEmpty()
                 ? page.plus(started().problems().dismissLosses(search, dryRun))
                 : page;

@@ -63,6 +63,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     public WorkflowEngine.Snapshot await(Duration limit) throws InterruptedException {
         Host host = client.node().host();
         long deadline = Waits.deadline(host, limit);
+        Long serial = null;
         while (true) {
             WorkflowEngine.Snapshot found =
                     engine.find(key.type(), key.key()).orElseThrow(() -> Refusals.unknown(key.type(), key.key()));
@@ -70,8 +71,16 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             if (found.info().state().closed() || !left.isPositive()) {
                 return found;
             }
-            Optional<WorkflowEngine.Snapshot> closed =
-                    client.await(shard(), JournalQueries.CLOSED, key, Waits.min(left, RECHECK));
+            if (serial == null
+                    && key.type().startsWith(WorkflowType.JOB_PREFIX)
+                    && client.hasLevel(shard(), Levels.TIME_OF_DAY)) {
+                // Chooses the run once, so that later refreshes do not prolong the wait.
+                serial = client.read(shard(), Consistency.LINEARIZABLE, JournalQueries.AWAITED, key);
+            }
+            Duration wait = Waits.min(left, RECHECK);
+            Optional<WorkflowEngine.Snapshot> closed = serial == null
+                    ? client.await(shard(), JournalQueries.CLOSED, key, wait)
+                    : client.await(shard(), JournalQueries.OUTCOME, new JournalQueries.OutcomeOf(key, serial), wait);
             if (closed.isPresent()) {
                 return closed.get();
             }

@@ -84,6 +84,14 @@ public final class WorkProblems implements ProblemSource {
                 .orElse(all);
     }
 
+    /** Returns whether an execution has ended with a rejection, which is no problem. Its shard may be remote. */
+    public boolean isRejection(WorkflowInfo info) {
+        ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, info.type(), info.key());
+        return client.hasLevel(shard, Levels.TIME_OF_DAY)
+                && Boolean.TRUE.equals(
+                        client.read(shard, Consistency.LINEARIZABLE, JournalQueries.REJECTED, keyOf(info)));
+    }
+
     /** Removes the listed losses that a search selects. Filters other than type and state select none. */
     public WorkflowSearch.Progress dismissLosses(WorkflowSearch search, boolean dryRun) {
         boolean selects = search.attributes().isEmpty() && search.since() == null && search.before() == null;

@@ -6,7 +6,9 @@ import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.service.workflow.internal.WorkflowEngine;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The jobs of one shard that were enqueued with {@code IfClosed.REPLACE} while a job with their key had already begun.
@@ -14,6 +16,9 @@ import java.util.Objects;
  */
 final class FollowUps {
     private final Table<RunKey, Row> rows;
+
+    /** The job that each open refresh has replaced, for the callers that still wait for its outcome. */
+    private final Table<RunKey, Execution> replaced;
 
     /** The first such start for a key, with its log time. Later ones merge with it. */
     record Row(JournalCommand.Start start, long time) {}
@@ -25,6 +30,42 @@ final class FollowUps {
                 Row.class,
                 (key, row) ->
                         600L + key.key().length() + row.start.spec().input().size());
+        replaced = tables.table(
+                "replaced-jobs",
+                RunKey.class,
+                Execution.class,
+                (key, run) -> 600L
+                        + key.key().length()
+                        + run.result().size()
+                        + run.failure().length());
+    }
+
+    /** Keeps the closed job that a start is about to replace, until the new job ends. */
+    void keepReplaced(JournalCommand.Start start, JournalTables tables, int level) {
+        JournalCommand.Launch launch = start.launch();
+        Execution closed =
+                level >= Levels.TIME_OF_DAY && launch != null && refreshes(launch) ? tables.find(start.key()) : null;
+        if (closed != null) {
+            replaced.put(start.key(), closed);
+        }
+    }
+
+    /** Returns the least serial of a run that serves all enqueues so far, or null if the key has no job. */
+    @Nullable
+    Long awaitedSerial(RunKey key, JournalTables tables) {
+        Execution run = tables.find(key);
+        return run == null ? null : Long.valueOf(run.serial() + (rows.find(key) == null ? 0 : 1));
+    }
+
+    /** Returns the outcome of a closed job, or of a replaced one with at least the given serial; otherwise null. */
+    WorkflowEngine.@Nullable Snapshot outcome(RunKey key, long serial, JournalTables tables) {
+        if (tables.executions.find(key) == null) {
+            return tables.snapshot(key);
+        }
+        Execution run = replaced.find(key);
+        return run == null || run.serial() < serial
+                ? null
+                : new WorkflowEngine.Snapshot(tables.info(key, run), run.result(), run.fault());
     }
 
     /** Stores a start whose key is taken, if it asks for a run that the existing job cannot give. */
@@ -48,9 +89,15 @@ final class FollowUps {
 
     /** Starts the follow-up of a job that has just closed. A caller that cancels a job cancels its follow-up too. */
     void ended(RunEdit run, boolean atDeadline) {
+        if (replaced.size() > 0) {
+            replaced.remove(run.key);
+        }
         Row row = rows.size() == 0 ? null : rows.remove(run.key);
         boolean ran = run.state == WorkflowState.COMPLETED || run.state == WorkflowState.FAILED;
         if (row != null && (ran || atDeadline)) {
+            if (run.state == WorkflowState.FAILED) {
+                run.tables.losses.add(run.key, LossTable.Kind.DROPPED, run.logTime());
+            }
             JournalCommand.Launch asked = Objects.requireNonNull(row.start.launch());
             long delay = Math.max(0, row.time + asked.delay() - run.logTime());
             var launch = new JournalCommand.Launch(

@@ -82,6 +82,9 @@ public final class JournalQueries {
     /** A request, or null if it is not known; and whether its execution can still answer. */
     public record Standing(Attachments.@Nullable Request request, boolean open) {}
 
+    /** Asks for the outcome of a job's run with at least this serial. */
+    public record OutcomeOf(RunKey key, long serial) {}
+
     /** The rows of a {@link LossTable}. */
     public record Losses(Map<LossTable.Key, LossTable.Row> rows) {}
 
@@ -216,6 +219,25 @@ public final class JournalQueries {
     public static final ShardQuery<Boolean, Losses> LOSSES =
             of("losses", Boolean.class, Losses.class, (tables, none) -> new Losses(tables.losses.all()));
 
+    /** Returns the serial for {@link #OUTCOME} that covers all enqueues so far. Since command level 6. */
+    public static final ShardQuery<RunKey, Long> AWAITED =
+            of("awaited", RunKey.class, Long.class, (tables, key) -> tables.followUps.awaitedSerial(key, tables));
+
+    /** Like {@link #CLOSED}, but also finds a job that a refresh has replaced. Since command level 6. */
+    public static final ShardQuery<OutcomeOf, WorkflowEngine.Snapshot> OUTCOME = of(
+                    "outcome",
+                    OutcomeOf.class,
+                    WorkflowEngine.Snapshot.class,
+                    (tables, wanted) -> tables.followUps.outcome(wanted.key(), wanted.serial(), tables))
+            .wokenBy(OutcomeOf::key);
+
+    /** Returns whether an execution has ended with a rejection. Since command level 6. */
+    public static final ShardQuery<RunKey, Boolean> REJECTED =
+            of("rejected", RunKey.class, Boolean.class, (tables, key) -> {
+                ClosedEntry entry = tables.closed.entry(key);
+                return entry != null && entry.state() == WorkflowState.FAILED && !entry.isFailure();
+            });
+
     public static final List<ShardQuery<?, ?>> ALL = List.of(
             FIND,
             CLOSED,
@@ -235,6 +257,9 @@ public final class JournalQueries {
             MATCH,
             UNCOUNTED,
             HOLDER,
+            AWAITED,
+            OUTCOME,
+            REJECTED,
             FAILURE_COUNTS,
             LOSSES);
 

@@ -328,6 +328,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
         }
         JournalReply reply = taken.reply(start);
         if (reply == null) {
+            tables.followUps.keepReplaced(start, tables, context.level());
             delete(start.key());
             return create(start, context);
         }
