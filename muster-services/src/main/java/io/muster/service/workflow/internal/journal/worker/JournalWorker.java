@@ -130,6 +130,8 @@ public final class JournalWorker implements PartWorker {
             engine.telemetry().rejected(key.type());
         } else if (closed.state() == WorkflowState.FAILED) {
             NewFailures.counter(leader.node()).increment();
+        }
+        if (closed.state() == WorkflowState.FAILED) {
             monitor.executionFailed(key.type(), key.key(), closed.failure(), closed.fault());
         }
         if (!closed.unread().isEmpty()) {
