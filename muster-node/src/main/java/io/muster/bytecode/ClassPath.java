@@ -70,6 +70,15 @@ final class ClassPath {
 
     /** Returns the URL of the jar or directory of a class, or an empty string if it is unknown. */
     static String codeSource(Class<?> type) {
+        String url = declaredSource(type);
+        // Payara names the class file itself.
+        return url.endsWith("/" + fileName(type))
+                ? url.substring(0, url.length() - fileName(type).length())
+                : url;
+    }
+
+    /** Returns the location in a class's protection domain, on which {@link FormerRules} depend. */
+    static String declaredSource(Class<?> type) {
         CodeSource source = type.getProtectionDomain().getCodeSource();
         return source == null || source.getLocation() == null
                 ? ""

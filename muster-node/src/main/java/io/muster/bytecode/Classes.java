@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -76,8 +75,6 @@ public final class Classes {
 
     /** Returns whether two classes come from the same jar or directory. */
     public static boolean sameSource(Class<?> one, Class<?> other) {
-        return Objects.equals(
-                one.getProtectionDomain().getCodeSource(),
-                other.getProtectionDomain().getCodeSource());
+        return ClassPath.codeSource(one).equals(ClassPath.codeSource(other));
     }
 }

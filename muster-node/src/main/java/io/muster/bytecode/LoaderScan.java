@@ -82,7 +82,7 @@ final class LoaderScan {
 
     private LoaderScan(ClassLoader loader, List<Class<?>> roots, Set<String> sources) {
         ClassPath classPath = new ClassPath(
-                loader, roots.stream().map(ClassPath::codeSource).sorted().toList());
+                loader, roots.stream().map(ClassPath::declaredSource).sorted().toList());
         Set<String> ownPlaces = sources.stream().map(LoaderScan::place).collect(Collectors.toSet());
         Map<String, Long> first = new HashMap<>();
         partial = !classPath.isComplete();

@@ -37,7 +37,7 @@ final class UnlistedFiles {
             if (Classes.isOfJdk(type) || (type.getName().startsWith("io.muster.") && !own)) {
                 continue;
             }
-            Location location = listed.get(ClassPath.path(ClassPath.codeSource(type)));
+            Location location = listed.get(ClassPath.path(ClassPath.declaredSource(type)));
             ClassFile file = location == null || location.writtenAtRunTime || own
                     ? ClassFile.find(type).orElse(null)
                     : null;
