@@ -65,11 +65,6 @@ public final class WorkflowModule implements ServiceModule, ProblemSource {
             HeldWork held) {}
 
     /** Returns the shard parts that hold the state of workflows, queues and stored schedules. */
-    public static List<ShardPart<?, ?, ?>> parts(ClosedStore store) {
-        return parts(store, new Outcomes());
-    }
-
-    /** Like the other {@code parts}, and records the outcomes of activities. */
     public static List<ShardPart<?, ?, ?>> parts(ClosedStore store, Outcomes outcomes) {
         return List.of(
                 JournalState.part(store, new Occurrences(), outcomes),
