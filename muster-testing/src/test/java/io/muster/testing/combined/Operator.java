@@ -102,7 +102,7 @@ final class Operator {
     void check() {
         control.check();
         unpinIfDone();
-        Request request = request();
+        Request request = lastingRequest();
         boolean calm = run.plan.isIdle() && !cluster.isAnyStopping() && !run.rollout.isRestarting();
         Remedy remedy = request == null ? null : request.remedy;
         if (remedy == Remedy.ADOPT) {
@@ -126,6 +126,13 @@ final class Operator {
         } else if (waited > NEEDLESS_LIMIT) {
             run.timeline.fail("a needless request for " + remedy, request.node + " says " + request.text);
         }
+    }
+
+    /** A lesser request must not restart the wait each time that the probe restarts the node which asks for more. */
+    private Request lastingRequest() {
+        Request request = request();
+        boolean displaces = request != null && request.remedy == Remedy.ADOPT && asked == Remedy.VOID;
+        return displaces && cluster.absent() != null && run.agenda.now() - seenAt <= MEMORY ? null : request;
     }
 
     private Request request() {
