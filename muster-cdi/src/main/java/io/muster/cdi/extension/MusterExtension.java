@@ -314,8 +314,8 @@ public class MusterExtension implements Extension {
             @Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) @BeforeDestroyed(ApplicationScoped.class)
                     Object event) {
         MusterLifecycle known = lifecycle;
-        if (known != null) {
-            known.drain();
+        if (known != null && archive != null) {
+            known.drain(archive());
         }
     }
 
