@@ -1,8 +1,5 @@
 package io.muster.codec;
 
-import java.util.Collection;
-import java.util.Map;
-import io.muster.codec.shape.PlainCopies;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.OrderPolicy;
@@ -12,14 +9,17 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.Graphs;
 import io.muster.codec.shape.NamedShape;
 import io.muster.codec.shape.NoteReader;
+import io.muster.codec.shape.PlainCopies;
 import io.muster.codec.shape.SensitiveMembers;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Resolved;
 import io.muster.platform.ReplayScope;
 import java.lang.reflect.Type;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -272,15 +272,19 @@ public final class TypeCodec<T> {
      * @throws io.muster.ApplicationFailedException if the value is the result of a read, and cannot be copied
      */
     public @Nullable T copy(@Nullable T value) {
-return beginCopy(value).get();
-}
+        return beginCopy(value).get();
+    }
 
     /** Does the part of {@link #copy} during which the value must not change. The supplier does the rest. */
     @SuppressWarnings("unchecked") // the copy has the type of the shape
     public Supplier<@Nullable T> beginCopy(@Nullable T value) {
-        if (immutable || value == null) { return () -> value; }
+        if (immutable || value == null) {
+            return () -> value;
+        }
         Supplier<Object> shared = value instanceof Collection || value instanceof Map ? beginPlainCopy(value) : null;
-        if (shared != null) { return () -> (T) (form == null ? shared.get() : form.unpack().apply(shared.get())); }
+        if (shared != null) {
+            return () -> (T) (form == null ? shared.get() : form.unpack().apply(shared.get()));
+        }
         try {
             byte[] bytes = encodeCopy(value);
             return () -> endCopy(bytes);

@@ -1,5 +1,8 @@
 package io.muster.codec;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -7,18 +10,18 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 
 class SplitCopyTest {
     record Row(int id) {}
 
-    static class Cell { int count; }
+    static class Cell {
+        int count;
+    }
 
     List<Row> rows = new ArrayList<>(Arrays.asList(new Row(1), null));
     Map<String, Row> byName = new HashMap<>(Map.of("a", new Row(1), "z", new Row(2)));

@@ -1,10 +1,10 @@
 package io.muster.cdi.extension;
 
-import io.muster.cdi.extension.model.Roles;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.InjectionSite;
+import io.muster.cdi.extension.model.Roles;
 import io.muster.codec.type.TypeVariables;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,13 +1,13 @@
 package io.muster.codec.shape;
 
+import io.muster.codec.type.Containers;
+import io.muster.codec.type.Pairs;
 import java.util.Arrays;
 import java.util.Collection;
-import io.muster.codec.type.Containers;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.muster.codec.type.Pairs;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Copies a container of {@linkplain Shape#isPlain plain} values without encoding them. */
 public final class PlainCopies {
@@ -19,7 +19,9 @@ public final class PlainCopies {
      */
     @SuppressWarnings("unchecked") // the value has the type of the shape
     public static @Nullable Supplier<Object> begin(Shape<?> shape, Object value) {
-        if (shape instanceof CollectionShape of && takesAll(of.kind(), value) && of.inner().isPlain()) {
+        if (shape instanceof CollectionShape of
+                && takesAll(of.kind(), value)
+                && of.inner().isPlain()) {
             List<Object> held = Arrays.asList(((Collection<?>) value).toArray());
             return () -> {
                 Collection<Object> copy = of.kind().make().apply(null);
@@ -28,7 +30,10 @@ public final class PlainCopies {
                 return copy;
             };
         }
-        if (shape instanceof MapShape of && takesAll(of.kind(), value) && of.key().isPlain() && of.inner().isPlain()) {
+        if (shape instanceof MapShape of
+                && takesAll(of.kind(), value)
+                && of.key().isPlain()
+                && of.inner().isPlain()) {
             Map<Object, Object> held = Pairs.of((Map<Object, Object>) value);
             return () -> {
                 Map<Object, Object> copy = of.kind().make().apply(null);

@@ -118,8 +118,8 @@ final class PendingReads {
                 return;
             }
             asking.removeIf(call -> answerAtOnce(call, index));
-// An earlier refusal no longer explains a timeout.
-asking.forEach(call -> call.refusal = null);
+            // An earlier refusal no longer explains a timeout.
+            asking.forEach(call -> call.refusal = null);
             Confirmed next = new Confirmed(index, askedAt, asking);
             asking = new ArrayList<>();
             if (index <= applied) {

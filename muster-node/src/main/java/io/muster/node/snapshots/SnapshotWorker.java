@@ -183,7 +183,7 @@ public final class SnapshotWorker implements Duty {
             case SnapshotTask.Finish finish ->
                 finish(finish.group, finish.mark, finish.progress, finish.written, to -> {});
             case SnapshotTask.Connected connected -> {
-search.onConnected(connected.peer, out);
+                search.onConnected(connected.peer, out);
                 if (fetch != null && fetch.peer() == connected.peer) {
                     fetch.askFrom(connected.peer, now);
                 }
@@ -473,7 +473,7 @@ search.onConnected(connected.peer, out);
         open.forEach(SnapshotWorker::drop);
         chunks.close(chunk -> {});
         try {
-source.close();
+            source.close();
             if (fetch != null) {
                 fetch.close();
             }

@@ -18,9 +18,8 @@ final class Monitor {
     static final String DIFFERENCE = "MUSTER-0608";
     static final String REPORTS = "reported differences";
 
-    private static final Pattern ROUTINE = Pattern.compile(
-            "\\w+ (Member|Node|Quorum|Leadership|SnapshotTaken"
-                    + "|ApplyHalted|Diverged|opened the log|set muster.release"
+    private static final Pattern ROUTINE = Pattern.compile("\\w+ (Member|Node|Quorum|Leadership|SnapshotTaken"
+            + "|ApplyHalted|Diverged|opened the log|set muster.release"
             + "|.*\\((Member|Node|Quorum|Leadership)\\w+, term=)");
 
     private final CombinedRun run;

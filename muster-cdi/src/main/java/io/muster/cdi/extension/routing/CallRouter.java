@@ -257,10 +257,13 @@ public final class CallRouter {
     // --- reads ---
 
     /** The outcome of a read, as a value because a supplier cannot throw a checked exception. */
-    private record Answer(Supplier<? extends @Nullable Object> value, @Nullable Throwable thrown) {
+    private record Answer(
+            Supplier<? extends @Nullable Object> value,
+            @Nullable Throwable thrown) {
         @Nullable
         Object open() throws Exception {
-            if (thrown == null) { return value.get();
+            if (thrown == null) {
+                return value.get();
             }
             if (thrown instanceof Exception exception) {
                 throw exception;
@@ -345,7 +348,7 @@ public final class CallRouter {
             ReplicaScope scope = new ReplicaScope(identity, bean.group(), null, machine.lastTime());
             try {
                 Object copy = scope.run(() -> copied(method, method.invoker().invoke(target, arguments)));
-return new Answer((Supplier<?>) Objects.requireNonNull(copy), null);
+                return new Answer((Supplier<?>) Objects.requireNonNull(copy), null);
             } catch (Throwable e) {
                 return new Answer(() -> null, e);
             }
@@ -372,7 +375,7 @@ return new Answer((Supplier<?>) Objects.requireNonNull(copy), null);
         public Answer decode(byte[] result) {
             try {
                 Object value = ResultCodec.open(method, result, 0);
-return new Answer(() -> value, null);
+                return new Answer(() -> value, null);
             } catch (Throwable e) {
                 return new Answer(() -> null, e);
             }
