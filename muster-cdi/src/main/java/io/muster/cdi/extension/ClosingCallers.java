@@ -4,7 +4,6 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.InjectionSite;
-import io.muster.cdi.extension.model.Roles;
 import io.muster.codec.type.TypeVariables;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -55,28 +54,6 @@ final class ClosingCallers {
         this.container = container;
         this.replicated = replicated;
         this.all = container.getBeans(Object.class, Any.Literal.INSTANCE);
-    }
-
-    /** Creates the replicated resources that nothing has called yet. Jersey cannot inject one after its own stop. */
-    void createResources() {
-        for (Bean<?> bean : all) {
-            Class<?> type = bean.getBeanClass();
-            if (type != null
-                    && replicated.contains(type)
-                    && bean.getScope() == ApplicationScoped.class
-                    && bean.getTypes().contains(type)
-                    && Roles.isResource(type)) {
-                create(bean);
-            }
-        }
-    }
-
-    private <T> void create(Bean<T> bean) {
-        try {
-            container.getContext(bean.getScope()).get(bean, container.createCreationalContext(bean));
-        } catch (RuntimeException e) {
-            // The container reports the same failure to a bean that needs this one.
-        }
     }
 
     void destroy(LastEvents events) {

@@ -84,6 +84,7 @@ public class MusterExtension implements Extension {
     private final Set<Class<?>> injected = ConcurrentHashMap.newKeySet();
     private final UndiscoveredClasses undiscovered = new UndiscoveredClasses();
     private volatile @Nullable MusterLifecycle lifecycle;
+    private volatile boolean stopping;
     private volatile @Nullable BeanManager archive;
 
     /** Called by the container. */
@@ -158,6 +159,12 @@ public class MusterExtension implements Extension {
                     false,
                     method -> method.isAnnotationPresent(Activity.class),
                     call -> addon.callActivity(call, archive())));
+        }
+    }
+
+    <T> void allowLateFacades(@Observes @Priority(LATE) ProcessInjectionTarget<T> event) {
+        if (isReplicated(event.getAnnotatedType())) {
+            event.setInjectionTarget(new LateFacadeTarget<>(event.getInjectionTarget(), () -> stopping));
         }
     }
 
@@ -313,9 +320,10 @@ public class MusterExtension implements Extension {
     void drain(
             @Observes @Priority(MusterLifecycle.DRAIN_PRIORITY) @BeforeDestroyed(ApplicationScoped.class)
                     Object event) {
+        stopping = true;
         MusterLifecycle known = lifecycle;
-        if (known != null && archive != null) {
-            known.drain(archive());
+        if (known != null) {
+            known.drain();
         }
     }
 

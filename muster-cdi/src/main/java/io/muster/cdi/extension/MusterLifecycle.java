@@ -292,14 +292,6 @@ public final class MusterLifecycle {
         }
     }
 
-    /** Like {@link #drain()}, and first creates the beans that a container cannot create later in its stop. */
-    void drain(BeanManager container) {
-        if (running != null) {
-            new ClosingCallers(container, byClass.keySet()).createResources();
-        }
-        drain();
-    }
-
     /** Destroys the beans that may call Muster as they end, and then stops the node. */
     public void stopAfterCallers(BeanManager container) {
         try {

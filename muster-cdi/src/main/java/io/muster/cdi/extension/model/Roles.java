@@ -88,13 +88,6 @@ public final class Roles {
         return names(element).anyMatch(name -> name.startsWith(REST) && name.endsWith("Param"));
     }
 
-    /** Returns whether Jakarta REST takes part in creating the instances of a class. */
-    public static boolean isResource(Class<?> type) {
-        return names(type).anyMatch(name -> name.startsWith(REST))
-                || Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
-                        .anyMatch(Roles::isResource);
-    }
-
     private static Stream<String> names(AnnotatedElement element) {
         return Stream.of(element.getAnnotations())
                 .map(each -> each.annotationType().getName());
