@@ -42,8 +42,12 @@ class ClassesTest {
     @Test
     void aLibraryInAnUberJarIsNotTheApplication(@TempDir Path directory) throws Exception {
         Path jar = directory.resolve("uber.jar");
-        List<Class<?>> merged =
-                List.of(Classes.class, Hashes.class, TestAbortedException.class, IncompleteExecutionException.class);
+        List<Class<?>> merged = List.of(
+                Classes.class,
+                Hashes.class,
+                TestAbortedException.class,
+                IncompleteExecutionException.class,
+                ClassPath.class);
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
             for (Class<?> type : merged) {
                 out.putNextEntry(new ZipEntry(type.getName().replace('.', '/') + ".class"));
