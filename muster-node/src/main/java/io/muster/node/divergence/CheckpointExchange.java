@@ -125,6 +125,17 @@ final class CheckpointExchange {
         return differing;
     }
 
+    /**
+     * Ends the difference from a repaired peer by a round that this replica has left out. Two replicas that lead in
+     * turn never hash at one index.
+     */
+    void compareIndirectly(Checkpoint theirs) {
+        List<Long> agreeing = agreeingWith(theirs);
+        if (theirs.index() > differsAt && !theirs.lacksDigest() && dispute.onPeersAgree(agreeing)) {
+            agreeing.forEach(differingPeers::remove);
+        }
+    }
+
     private void explain(CheckpointHistory.Own own, long peer, boolean portable) {
         if (own.explainedTo().add(peer)) {
             Payload trail = own.trail().encode(own.checkpoint().index(), portable);

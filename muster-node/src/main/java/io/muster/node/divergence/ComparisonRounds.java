@@ -82,9 +82,11 @@ public final class ComparisonRounds {
      *
      * @param partners the other replicas that apply the writes
      * @param successors those that may lead, in the order in which they follow this replica
-     * @param busy whether any replica is saving, hashing or being repaired
+     * @param saving whether any replica is saving or hashing
+     * @param repairing whether any replica is being repaired
      */
-    public record Replicas(boolean leads, List<Long> partners, List<Long> successors, boolean busy) {}
+    public record Replicas(
+            boolean leads, List<Long> partners, List<Long> successors, boolean saving, boolean repairing) {}
 
     private final boolean ofApplication;
     private Facts facts = Facts.NONE;
@@ -101,6 +103,8 @@ public final class ComparisonRounds {
     private boolean urgent;
     private long noticedAt;
     private long quietSince;
+    // When a round last began or could have begun.
+    private long freeAt;
     private long suspectedAt;
     private long markedAt;
     private int rounds;
@@ -115,6 +119,7 @@ public final class ComparisonRounds {
         this.ofApplication = ofApplication;
         coveredUntil = now;
         quietSince = now - SECOND;
+        freeAt = now;
         markedAt = now;
         suspectedAt = now;
     }
@@ -151,6 +156,7 @@ public final class ComparisonRounds {
         noticed = true;
         noticedAt = now;
         quietSince = now;
+        freeAt = now;
     }
 
     /** Returns whether the next marker belongs to a round. One that is replayed later does not. */
@@ -191,10 +197,11 @@ public final class ComparisonRounds {
             announced = now - noticedAt < (facts.size.takesTurns() ? NOTICE_NANOS : 0);
             return announced ? Step.NONE : Step.MARKER;
         }
-        if (partners.isEmpty() || (replicas.busy && facts.size.takesTurns())) {
+        if (partners.isEmpty() || ((replicas.saving || replicas.repairing) && facts.size.takesTurns())) {
             quietSince = now;
-            return Step.NONE;
+            return awaitOthers(replicas, partners, now);
         }
+        freeAt = now - quietSince >= 2 * SECOND ? now : freeAt;
         boolean suspects = suspects(partners, now);
         boolean needed = suspects || demanded > cleared;
         if (skipped
@@ -206,7 +213,16 @@ public final class ComparisonRounds {
             successor = successors.get(Math.floorMod(transfers++, successors.size()));
             return Step.TRANSFER;
         }
-        return begin(replicas.leads, suspects, now);
+        return begin(replicas.leads, suspects, now - quietSince, now);
+    }
+
+    /** Bounds the wait for saving replicas, because their turns may follow each other without a pause. */
+    private Step awaitOthers(Replicas replicas, List<Long> partners, long now) {
+        freeAt = irreplaceable || replicas.repairing ? now : freeAt;
+        long waited = now - freeAt;
+        return waited > 2 * SECOND + 10 * facts.cost
+                ? begin(replicas.leads, suspects(partners, now), waited, now)
+                : Step.NONE;
     }
 
     /** Returns how long a copy waits. The partners may lag, or run a version of Muster without rounds. */
@@ -222,8 +238,7 @@ public final class ComparisonRounds {
         return suspects;
     }
 
-    private Step begin(boolean leads, boolean suspects, long now) {
-        long quiet = now - quietSince;
+    private Step begin(boolean leads, boolean suspects, long quiet, long now) {
         long pause = SECOND + (facts.size == Size.BACKGROUND ? 2 * facts.cost : 0);
         // A lasting difference must not keep a leader hashing.
         long patient = irreplaceable && rounds > 1 ? pause + 50 * facts.cost : pause;

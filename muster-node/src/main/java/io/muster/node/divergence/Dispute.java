@@ -4,6 +4,7 @@ import io.muster.duty.ConfinedTo;
 import io.muster.raft.Membership;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
@@ -34,6 +35,12 @@ final class Dispute {
         boolean stateDiffers;
         // Whether results once differed although the states were equal. Differing results then prove nothing.
         boolean resultsVary;
+
+        void endDifference() {
+            resultsDiffer = false;
+            stateDiffers = false;
+            differsFrom = 0;
+        }
     }
 
     private final Map<Long, Relation> peers = new TreeMap<>();
@@ -78,11 +85,22 @@ final class Dispute {
             peer.resultsDiffer |= mine.resultsDiffer(theirs);
             peer.stateDiffers |= mine.stateDiffers(theirs);
         } else if (mine.stateAgrees(theirs) && mine.index() >= peer.differsFrom) {
-            peer.resultsDiffer = false;
-            peer.stateDiffers = false;
-            peer.differsFrom = 0;
+            peer.endDifference();
             peer.agreedAt = mine.index();
         }
+    }
+
+    /**
+     * Ends the differences from peers whose digests agree, if one of them has backed this state. That adds no backing.
+     *
+     * @return whether one of them has
+     */
+    boolean onPeersAgree(List<Long> agreeing) {
+        if (isOpen() || confirmed == 0 || agreeing.stream().noneMatch(key -> agrees(key, confirmed))) {
+            return false;
+        }
+        agreeing.stream().map(peers::get).filter(Objects::nonNull).forEach(Relation::endDifference);
+        return true;
     }
 
     /** Opens or ends the dispute, by the comparisons so far. */

@@ -462,6 +462,8 @@ public final class DivergenceDetector {
                 && repair == null
                 && (own == null || own.checkpoint().state() == null)
                 && report.checkpoint().index() >= context.builds().disputedAt()) {
+            exchange.compareIndirectly(report.checkpoint());
+            difference = exchange.hasDifferences() ? difference : null;
             yieldTo(majorities.among(exchange.agreeingWith(report.checkpoint())));
         }
     }

@@ -48,10 +48,11 @@ public final class Comparisons {
                 .filter(group.node().peerAdmission().peerRegistry()::mayLead)
                 .sorted(Comparator.comparing(key -> key - group.node().self(), Long::compareUnsigned))
                 .toList();
-        boolean busy = !group.state().standing().serves()
-                || !group.peers(each -> each.kind() == ReplicaStanding.Kind.SAVING || each.differs())
+        boolean saving = !group.state().standing().serves()
+                || !group.peers(each -> each.kind() == ReplicaStanding.Kind.SAVING)
                         .isEmpty();
-        return new ComparisonRounds.Replicas(group.leads(), partners, successors, busy);
+        boolean repairing = !group.peers(ReplicaStanding::differs).isEmpty();
+        return new ComparisonRounds.Replicas(group.leads(), partners, successors, saving, repairing);
     }
 
     /**

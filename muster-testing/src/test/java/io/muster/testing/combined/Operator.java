@@ -132,7 +132,7 @@ final class Operator {
     private Request lastingRequest() {
         Request request = request();
         boolean displaces = request != null && request.remedy == Remedy.ADOPT && asked == Remedy.VOID;
-        return displaces && cluster.absent() != null && run.agenda.now() - seenAt <= MEMORY ? null : request;
+        return displaces && run.agenda.now() - seenAt <= MEMORY ? null : request;
     }
 
     private Request request() {

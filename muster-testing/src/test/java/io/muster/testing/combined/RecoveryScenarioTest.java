@@ -32,6 +32,23 @@ class RecoveryScenarioTest {
     }
 
     @Test
+    void aReplicaIsRepairedAlthoughTheTurnsForSnapshotsNeverEnd() {
+        for (long seed = 1; seed <= 4; seed++) {
+            Setup setup = new Setup();
+            setup.founders = 5;
+            setup.large = true;
+            setup.digestMillis = 150;
+            setup.keys.put("muster.snapshot.entries", "5");
+            check(seed, setup, run -> {
+                run.round(() -> run.plan.later(3_000, () -> run.plan.drift(List.of("n3"))));
+
+                assertEquals(0, run.operator.actions());
+                assertEquals(0, run.cluster.ledger("n3").position().drift());
+            });
+        }
+    }
+
+    @Test
     void aMemberThatWasDeadBeforeAWriteDoesNotHoldUpItsVoid() {
         Setup setup = new Setup();
         setup.temporaries = 2;
