@@ -72,6 +72,15 @@ final class Leader implements RoleState {
         return replication.compactionLimit(base);
     }
 
+    /** Returns the highest index that every follower has acknowledged. */
+    long matchedByAll() {
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < peers().size(); i++) {
+            least = Math.min(least, peers().get(i).match());
+        }
+        return least;
+    }
+
     List<FollowerProgress> peers() {
         return replication.peers();
     }

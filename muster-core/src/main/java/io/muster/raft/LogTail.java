@@ -7,6 +7,9 @@ import java.util.List;
  * from stable storage on demand, so memory use does not grow with the log.
  */
 final class LogTail {
+    /** The bytes of recent entries that stay in memory anyway. A new leader sends them to a slower follower. */
+    private static final long RECENT_BYTES = 256 << 10;
+
     private final TermRuns terms;
     private final long bytesMax;
     // A ring buffer of the newest size entries.
@@ -85,6 +88,16 @@ final class LogTail {
      */
     void trim(long durable) {
         while (bytes > bytesMax && size > 0 && firstInMemory() <= durable) {
+            dropFirst();
+        }
+    }
+
+    /**
+     * Evicts the entries up to {@code unneeded}, which must be durable, except for the most recent ones. If they stayed
+     * until the next snapshot, the collector would copy them in each young collection.
+     */
+    void release(long unneeded) {
+        while (size > 0 && firstInMemory() <= unneeded && bytes - ring[head].bytes() >= RECENT_BYTES) {
             dropFirst();
         }
     }

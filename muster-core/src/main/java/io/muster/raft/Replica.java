@@ -71,7 +71,9 @@ public final class Replica {
                     roleState = roleState.onFetched(fetched.reader(), fetched.entries());
                 }
             }
-            case Input.Applied applied -> state.applied(applied.index());
+            case Input.Applied applied ->
+                state.applied(
+                        applied.index(), roleState instanceof Leader leader ? leader.matchedByAll() : Long.MAX_VALUE);
             case Input.SnapshotTaken taken -> {
                 long base = taken.mark().last().index() - taken.retain();
                 state.compact(taken.mark(), roleState instanceof Leader leader ? leader.compactionLimit(base) : base);

@@ -373,8 +373,10 @@ final class ReplicaState {
         feed.fetched(entries, applicable(), effects);
     }
 
-    void applied(long index) {
+    /** Records the applied index. No follower needs the entries up to {@code replicated} from this replica. */
+    void applied(long index, long replicated) {
         feed.applied(index);
+        log.release(Math.min(Math.min(index, replicated), durability.durableIndex()));
         applyMore();
     }
 

@@ -8,7 +8,7 @@ package io.muster.raft;
  * @param inflightBytes maximum unacknowledged bytes per follower
  * @param uncommittedBytes maximum bytes that a leader accepts ahead of its commit index
  * @param applyBytes maximum bytes passed to the state machine and not yet applied
- * @param tailBytes bytes of the newest entries that stay in memory; older ones are fetched
+ * @param tailBytes maximum bytes of the newest entries that stay in memory; older ones are fetched
  * @param entryBytes largest payload of one entry
  * @param pendingReads maximum number of reads that wait for confirmation
  */

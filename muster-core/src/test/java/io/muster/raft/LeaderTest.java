@@ -350,6 +350,29 @@ class LeaderTest {
                         .index());
     }
 
+    @Test
+    void anAppliedEntryStaysInMemoryOnlyWhileAFollowerLacksIt() {
+        for (boolean acknowledged : List.of(false, true)) {
+            Probe leader = leader();
+            leader.receive(leader.ack(2, 1));
+            leader.receive(leader.ack(3, 1));
+            for (int i = 0; i < 4; i++) {
+                leader.step(new Input.Proposed(
+                        List.of(new Proposal(i, EntryKind.COMMAND, Payload.wrap(new byte[200_000])))));
+            }
+            leader.sync();
+            leader.receive(leader.ack(2, 5));
+            leader.receive(leader.ack(3, acknowledged ? 5 : 1));
+            leader.step(new Input.Applied(5));
+            List<Effect> effects =
+                    leader.receive(new Message.AppendReply(GROUP, 3, 1, 1, 1000, false, 5, new EntryId(1, 1)));
+            assertEquals(acknowledged ? 1 : 0, only(effects, Effect.Fetch.class).size());
+            assertEquals(
+                    acknowledged ? 0 : 1,
+                    messages(effects, Message.Append.class).size());
+        }
+    }
+
     private static Message.AppendReply rejects(Message.Append request, EntryId hint) {
         return new Message.AppendReply(
                 GROUP,
