@@ -39,7 +39,7 @@ public final class FileDevice implements LogDevice {
     /**
      * The number of zero bytes written to a new file between fsyncs. A larger backlog would delay the log's own fsyncs.
      */
-    private static final int FILL_SYNC = 4 * FILL;
+    static final int FILL_SYNC = 4 * FILL;
     /**
      * The zeros that fill new files. The buffer is shared so that creating a segment cannot run out of direct memory.
      */

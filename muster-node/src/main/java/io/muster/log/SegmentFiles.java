@@ -91,6 +91,10 @@ final class SegmentFiles {
                 for (int at = 0; at < header.bytes(); at += zeros.limit()) {
                     zeros.clear().limit(Math.min(zeros.capacity(), header.bytes() - at));
                     file.write(at, zeros);
+                    // A sync of the log would otherwise wait behind a whole segment of zeros.
+                    if ((at + FILL) % FileDevice.FILL_SYNC == 0 && at + FILL < header.bytes()) {
+                        file.force();
+                    }
                 }
                 return file;
             } catch (UncheckedIOException e) {
