@@ -25,7 +25,7 @@ public final class IdempotencyKeys {
 
     private final long weightMax;
     private KeyPages rows = new KeyPages();
-    private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0);
+    private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0, true);
     private long weight;
     private long evicted;
 
@@ -33,12 +33,13 @@ public final class IdempotencyKeys {
      * The size of a table.
      *
      * @param keys the number of keys
-     * @param bytes the heap that they take
+     * @param bytes the heap that they take, at most
      * @param weight what counts against {@link ApplyLimits#keyBytes()}; its formula is part of the data format
      * @param firstExpiry the log time at which the oldest key expires
      * @param evicted how many keys were dropped within their window since the table was created or loaded
+     * @param exact false if {@code bytes} counts the newest pages as if they were not compressed
      */
-    public record Usage(int keys, long bytes, long weight, long firstExpiry, long evicted) {}
+    public record Usage(int keys, long bytes, long weight, long firstExpiry, long evicted, boolean exact) {}
 
     IdempotencyKeys(ApplyLimits limits) {
         this.weightMax = limits.keyBytes();
@@ -49,17 +50,24 @@ public final class IdempotencyKeys {
         return usage;
     }
 
+    /** Returns the heap bytes of all keys, expired or not. */
+    public long bytes() {
+        return bytesAt(Long.MIN_VALUE);
+    }
+
     /**
      * Estimates the heap bytes of the keys that have not expired at {@code now}. An idle group still stores its expired
      * keys.
      */
     public long bytesAt(long now) {
         Usage known = usage;
-        if (known.firstExpiry > now) {
+        if (known.exact && known.firstExpiry > now) {
             return known.bytes;
         }
         synchronized (this) {
-            return rows.bytes() - rows.expiredBytes(now);
+            long bytes = rows.bytes();
+            publish();
+            return usage.firstExpiry > now ? bytes : bytes - rows.expiredBytes(now);
         }
     }
 
@@ -123,7 +131,12 @@ public final class IdempotencyKeys {
     private void publish() {
         KeyPages.Row oldest = rows.first();
         usage = new Usage(
-                rows.size(), rows.bytes(), weight, oldest == null ? Long.MAX_VALUE : oldest.expiresAt(), evicted);
+                rows.size(),
+                rows.bytesAtMost(),
+                weight,
+                oldest == null ? Long.MAX_VALUE : oldest.expiresAt(),
+                evicted,
+                rows.isSettled());
     }
 
     /** Removes the keys that a command has released, and returns its other notices. */

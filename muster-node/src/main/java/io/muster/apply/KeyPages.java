@@ -34,7 +34,7 @@ final class KeyPages {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Place(Row row, int slot, byte[] page, int from, int to) {}
 
-    private final PageList pages = new PageList();
+    private final PageList pages = new PageList(Thread::startVirtualThread);
     /** The hash seed, which keeps clients from choosing their keys' slots. No result depends on it. */
     private final long seed = System.identityHashCode(pages);
     /**
@@ -53,6 +53,16 @@ final class KeyPages {
     /** Returns the heap that the rows take. */
     long bytes() {
         return size == 0 ? 0 : pages.bytes() + (long) Long.BYTES * slots.length;
+    }
+
+    /** Returns an upper bound of {@link #bytes}, without compressing anything. */
+    long bytesAtMost() {
+        return size == 0 ? 0 : pages.bytesAtMost() + (long) Long.BYTES * slots.length;
+    }
+
+    /** Returns whether {@link #bytesAtMost} is exact. */
+    boolean isSettled() {
+        return pages.isSettled();
     }
 
     /** Returns the pages, the oldest first. Any thread may read them later, but must not modify them. */

@@ -2,17 +2,21 @@ package io.muster.apply;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
-import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A sequence of numbered byte arrays (pages) that grows at its end. While the list is large, it compresses each page
- * that no longer grows. Pages are replaced and never modified, so a snapshot can share them. This class is not
+ * that no longer grows. The content of a page never changes, so a snapshot can share it. This class is not
  * thread-safe.
+ *
+ * <p>Another thread compresses the pages. The list never waits for that thread: if it needs the size of a page that is
+ * not compressed yet, it compresses the page itself. No result therefore depends on timing.
  */
 final class PageList {
     private static final int PAGE_BYTES = 2048;
@@ -23,26 +27,19 @@ final class PageList {
     /** The heap of a page's record, array header and slot. */
     private static final int PAGE_OVERHEAD = 52;
 
-    /** A page, whose bytes are compressed if there are fewer than {@code length}. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Page(byte[] stored, int length) {
-        byte[] content() {
-            if (stored.length == length) {
-                return stored;
-            }
-            Inflater inflater = new Inflater(true);
-            try {
-                byte[] content = new byte[length];
-                inflater.setInput(stored);
-                inflater.inflate(content);
-                return content;
-            } catch (DataFormatException e) {
-                throw new IllegalStateException("a page of idempotency keys is damaged in memory", e);
-            } finally {
-                inflater.end();
-            }
-        }
-    }
+    /** The number of pages for which a task is worth starting. */
+    private static final int BATCH = 32;
+
+    private static final int PENDING_MAX = 4 * BATCH;
+
+    private final Executor background;
+
+    /** The pages that are to be compressed, and that {@code bytes} still counts at their full length. */
+    private final SequencedSet<Page> pending = new LinkedHashSet<>();
+
+    private long pendingBytes;
+    private int unassigned;
+    private volatile boolean compressing;
 
     // An empty page is null. The pages from head on are in use, and the first and the last of those are not empty.
     private final List<@Nullable Page> pages = new ArrayList<>();
@@ -51,9 +48,24 @@ final class PageList {
     private long bytes;
     private @Nullable Deflater deflater;
 
-    /** Returns the heap that the pages take. */
+    PageList(Executor background) {
+        this.background = background;
+    }
+
+    /** Returns the heap that the pages take once they are compressed. */
     long bytes() {
+        settle(0);
         return bytes;
+    }
+
+    /** Returns an upper bound of {@link #bytes}, without compressing anything. */
+    long bytesAtMost() {
+        return bytes;
+    }
+
+    /** Returns whether {@link #bytesAtMost} is exact. */
+    boolean isSettled() {
+        return pending.isEmpty();
     }
 
     /** Returns the number of the first page. */
@@ -92,9 +104,20 @@ final class PageList {
     /** Replaces the content of a page. An empty page at either end is dropped. */
     void set(long number, byte[] content) {
         // Never compress the last page, which grows, or the first, which shrinks with each expired key.
-        boolean packs = bytes > PLAIN_BYTES_MAX && number > first() && number < end() - 1;
-        Page page = content.length == 0 ? null : new Page(packs ? compress(content) : content, content.length);
-        bytes += heapOf(page) - heapOf(pages.set((int) (number - base), page));
+        boolean packs = number > first() && number < end() - 1 && isLarge();
+        Page page = content.length == 0 ? null : new Page(content);
+        Page old = pages.set((int) (number - base), page);
+        if (old != null) {
+            boolean wasPending = !pending.isEmpty() && pending.remove(old);
+            pendingBytes -= wasPending ? old.length() : 0;
+            bytes -= PAGE_OVERHEAD + (wasPending ? old.length() : old.storedLength());
+        }
+        if (page != null) {
+            bytes += PAGE_OVERHEAD + page.length();
+            if (packs) {
+                compressLater(page);
+            }
+        }
         while (head < pages.size() && pages.getLast() == null) {
             pages.removeLast();
         }
@@ -108,19 +131,46 @@ final class PageList {
         }
     }
 
-    private static long heapOf(@Nullable Page page) {
-        return page == null ? 0 : PAGE_OVERHEAD + page.stored.length;
+    private boolean isLarge() {
+        return bytes - pendingBytes > PLAIN_BYTES_MAX || bytes() > PLAIN_BYTES_MAX;
     }
 
-    private byte[] compress(byte[] content) {
-        Deflater packer = deflater == null ? new Deflater(Deflater.BEST_SPEED, true) : deflater;
-        deflater = packer;
-        packer.reset();
-        packer.setInput(content);
-        packer.finish();
-        byte[] packed = new byte[content.length - 1];
-        int length = packer.deflate(packed);
-        return packer.finished() ? Arrays.copyOf(packed, length) : content;
+    private void compressLater(Page page) {
+        pending.add(page);
+        pendingBytes += page.length();
+        settle(PENDING_MAX);
+        unassigned = Math.min(unassigned + 1, pending.size());
+        if (unassigned >= BATCH && !compressing) {
+            unassigned = 0;
+            compressing = true;
+            // The task begins with the newest page, because settle() begins with the oldest.
+            List<Page> batch = List.copyOf(pending.reversed());
+            background.execute(() -> compress(batch));
+        }
+    }
+
+    private void compress(List<Page> batch) {
+        Deflater own = Page.newDeflater();
+        try {
+            for (Page page : batch) {
+                page.compress(own);
+            }
+        } finally {
+            own.end();
+            compressing = false;
+        }
+    }
+
+    /** Counts the oldest pending pages at their compressed size, until at most {@code left} are pending. */
+    private void settle(int left) {
+        while (pending.size() > left) {
+            deflater = deflater == null ? Page.newDeflater() : deflater;
+            Page page = pending.getFirst();
+            page.compress(deflater);
+            pending.removeFirst();
+            pendingBytes -= page.length();
+            bytes -= page.length() - page.storedLength();
+        }
     }
 
     /** Returns the contents of the present pages, the oldest first. Any thread may read them later. */

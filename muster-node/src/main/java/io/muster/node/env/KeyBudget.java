@@ -49,7 +49,11 @@ public final class KeyBudget {
     public boolean isExhausted(long now) {
         if (Math.abs(now - checkedAt) >= REUSE_MILLIS) {
             checkedAt = now;
-            long bytes = bytesAt(now);
+            // The exact size may need compression on this thread, and matters only near the limit.
+            long atMost = tables.get().stream()
+                    .mapToLong(table -> table.usage().bytes())
+                    .sum();
+            long bytes = atMost < maxBytes ? atMost : bytesAt(now);
             long keys = tables.get().stream()
                     .mapToLong(table -> table.usage().keys())
                     .sum();

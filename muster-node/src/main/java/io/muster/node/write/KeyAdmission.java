@@ -101,7 +101,8 @@ public final class KeyAdmission {
         boolean evicts = key.max() != Envelope.Key.NO_EVICTION;
         String older = heavy && !evicts ? olderMember(usage) : null;
         // Expired keys are not counted: only a new entry removes them, so they must not block that entry.
-        if (older != null && (double) usage.weight() * table.get().bytesAt(now) / usage.bytes() >= weightMax) {
+        long bytes = older == null ? 0 : table.get().bytes();
+        if (older != null && (double) usage.weight() * table.get().bytesAt(now) / bytes >= weightMax) {
             return " of this group (it can grow once member '" + older
                     + "' runs this version of Muster: start or upgrade it, or remove it)";
         }

@@ -1,0 +1,89 @@
+package io.muster.apply;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class PageListTest {
+    private final List<Runnable> tasks = new ArrayList<>();
+
+    private static byte[] row(SplittableRandom random) {
+        byte[] noise = new byte[random.nextInt(2000)];
+        random.nextBytes(noise);
+        return Arrays.copyOf(noise, random.nextInt(500, 2000));
+    }
+
+    @Test
+    void theSizeAndTheContentDoNotDependOnWhenPagesAreCompressed() {
+        PageList atOnce = new PageList(task -> fail("no page is left for a task"));
+        List<PageList> lists = List.of(
+                atOnce,
+                new PageList(Runnable::run),
+                new PageList(tasks::add),
+                new PageList(Thread::startVirtualThread));
+        SplittableRandom random = new SplittableRandom(1);
+        for (int i = 1; i <= 7000; i++) {
+            byte[] row = row(random);
+            long recent = atOnce.end() - random.nextInt(1, 200);
+            for (PageList list : lists) {
+                if (i % 7 == 0 && recent >= 0) {
+                    list.set(recent, row);
+                } else {
+                    list.append(row);
+                }
+                assertTrue(list.bytesAtMost() >= atOnce.bytes());
+                assertTrue(list.bytesAtMost() < atOnce.bytes() + (256 << 10));
+                if (i % 1000 == 999) {
+                    assertEquals(atOnce.bytes(), list.bytes());
+                }
+            }
+        }
+        assertEquals(1, tasks.size(), "a task that has not ended gets no successor");
+        for (long number = atOnce.first(), end = atOnce.end(); number < end; number++) {
+            byte[] expected = atOnce.get(number);
+            for (PageList list : lists) {
+                assertArrayEquals(expected, list.get(number));
+                list.set(number, new byte[0]);
+            }
+        }
+        lists.forEach(list -> assertEquals(0, list.bytes()));
+    }
+
+    @Test
+    void aFullPageIsCompressedByTheTaskAndNotByTheWriter() {
+        PageList list = new PageList(tasks::add);
+        SplittableRandom random = new SplittableRandom(2);
+        for (int i = 0; i < 10_000 && tasks.isEmpty(); i++) {
+            list.append(Arrays.copyOf(row(random), 2048));
+        }
+        byte[] plain = list.get(list.end() - 2);
+        assertSame(plain, list.get(list.end() - 2));
+        tasks.getFirst().run();
+        assertNotSame(plain, list.get(list.end() - 2));
+        assertArrayEquals(plain, list.get(list.end() - 2));
+    }
+
+    @Test
+    void theKeyBudgetSeesTheCompressedSize() {
+        IdempotencyKeys keys = new IdempotencyKeys(ApplyLimits.DEFAULT);
+        KeyPages same = new KeyPages();
+        for (int i = 1; i <= 3000; i++) {
+            Stored stored = new Stored(Applied.Kind.RESULT, i, new byte[2000]);
+            keys.keep(new Envelope.Key("k" + i, 10_000, 10_000), new byte[16], stored, 0, false);
+            same.add(new KeyPages.Row("k" + i, new byte[16], 10_000, stored));
+        }
+        assertTrue(keys.usage().bytes() > same.bytes());
+        assertEquals(same.bytes(), keys.bytesAt(0));
+    }
+}
