@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,8 @@ class DocumentationTest {
     private static final Pattern FENCED = Pattern.compile("^```.*?^```", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
     private static final Pattern JAVA_LINE = Pattern.compile("(?m)^ {4,}(@[A-Z].*|[^\"{ ].*[;{](\\s*//.*)?)$");
+    private static final Pattern SIDEBAR_ENTRY =
+            Pattern.compile("(?m)^[|*] \\[.+?\\]\\((\\S+?\\.md)\\)(?:.*\\]\\((reference/\\S+\\.md)\\) \\|$)?");
     private static final String MANUAL = "src/site/markdown";
 
     /** A code block as a source file. */
@@ -129,18 +132,44 @@ class DocumentationTest {
     }
 
     @Test
-    void everyPageIsInTheIndex() throws IOException {
-        List<String> rows = Files.readAllLines(ROOT.resolve(MANUAL).resolve("index.md")).stream()
-                .filter(line -> line.startsWith("| ["))
+    void everyPageIsInTheSidebarOnce() throws IOException {
+        Path index = ROOT.resolve(MANUAL).resolve("index.md");
+        List<Path> sidebar = sidebar(index);
+        List<Path> wrong = pages().stream()
+                .filter(page -> page.startsWith(ROOT.resolve(MANUAL)) && !page.equals(index))
+                .filter(page -> Collections.frequency(sidebar, page) != 1)
                 .toList();
-        try (Stream<Path> pages = Files.list(ROOT.resolve(MANUAL))) {
-            List<String> missing = pages.map(page -> page.getFileName() + (Files.isDirectory(page) ? "/index.md" : ""))
-                    .filter(name -> !name.equals("index.md"))
-                    .filter(name -> rows.stream().noneMatch(row -> row.contains("(" + name + ")")))
-                    .sorted()
-                    .toList();
-            assertEquals(List.of(), missing);
+        assertEquals(List.of(), wrong, "list each page once in index.md, or in the index of its directory");
+    }
+
+    /** Returns the pages that the site's {@code config.js} takes from an index. */
+    private static List<Path> sidebar(Path index) throws IOException {
+        List<Path> listed = new ArrayList<>();
+        Matcher entry = SIDEBAR_ENTRY.matcher(Files.readString(index));
+        while (entry.find()) {
+            Path page = index.resolveSibling(entry.group(1));
+            listed.add(page);
+            if (page.endsWith("index.md")) {
+                listed.addAll(sidebar(page));
+            } else if (entry.group(2) != null) {
+                listed.add(index.resolveSibling(entry.group(2)));
+            }
         }
+        return listed;
+    }
+
+    @Test
+    void everyLinkOfAReleasedVersionStillResolves() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (String link : Files.readAllLines(ROOT.resolve("src/site/released-links.txt"))) {
+            String[] parts = link.split("#", 2);
+            Path page = ROOT.resolve(MANUAL).resolve(parts[0]);
+            if (!Files.isRegularFile(page)
+                    || (parts.length == 2 && !anchors(page).contains(parts[1]))) {
+                broken.add(link);
+            }
+        }
+        assertEquals(List.of(), broken, "released messages and alert rules name these pages and headings");
     }
 
     @Test
