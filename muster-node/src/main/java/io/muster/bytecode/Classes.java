@@ -77,4 +77,12 @@ public final class Classes {
     public static boolean sameSource(Class<?> one, Class<?> other) {
         return ClassPath.codeSource(one).equals(ClassPath.codeSource(other));
     }
+
+    /**
+     * Like {@link #sameSource}, but false on a server that gives each class its own code source. Stored fingerprints
+     * depend on this rule, so it must not change.
+     */
+    public static boolean sameDeclaredSource(Class<?> one, Class<?> other) {
+        return ClassPath.declaredSource(one).equals(ClassPath.declaredSource(other));
+    }
 }

@@ -65,7 +65,7 @@ public final class CodeFingerprint {
      * @param implementations classes that the code reaches if it reaches one of their supertypes, such as all beans
      */
     public static long of(Class<?> workflow, Collection<Class<?>> implementations) {
-        return new CodeFingerprint(List.of(workflow), Classes::sameSource, implementations, Map.of())
+        return new CodeFingerprint(List.of(workflow), Classes::sameDeclaredSource, implementations, Map.of())
                 .run(LIBRARIES_MAX);
     }
 
@@ -78,7 +78,8 @@ public final class CodeFingerprint {
     public static long of(
             List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
         // The libraries in an uber-jar count as libraries, or the walk would load all of Muster.
-        return new CodeFingerprint(beans, Classes::sameApplication, implementations, producers)
+        BiPredicate<Class<?>, Class<?>> sameSource = Classes::sameDeclaredSource;
+        return new CodeFingerprint(beans, sameSource.and(Classes::sameApplication), implementations, producers)
                 .run(LIBRARIES_OF_BEANS_MAX);
     }
 

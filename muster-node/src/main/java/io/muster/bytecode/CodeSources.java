@@ -2,14 +2,14 @@ package io.muster.bytecode;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.CodeSource;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
@@ -20,8 +20,8 @@ import java.util.zip.ZipFile;
  */
 public final class CodeSources {
 
-    /** Caches the hashes by protection domain, as a development mode loads changed classes from the same location. */
-    private static final Map<Object, Long> KNOWN = Collections.synchronizedMap(new WeakHashMap<>());
+    /** Caches the hashes by loader and URL, as a development mode loads changed classes from the same location. */
+    private static final Map<ClassLoader, Map<String, Long>> KNOWN = Collections.synchronizedMap(new WeakHashMap<>());
 
     private CodeSources() {}
 
@@ -30,19 +30,19 @@ public final class CodeSources {
         if (type.getClassLoader() == null) {
             return 0;
         }
-        Long known = KNOWN.get(type.getProtectionDomain());
+        Map<String, Long> ofLoader = KNOWN.computeIfAbsent(type.getClassLoader(), any -> new ConcurrentHashMap<>());
+        String location = ClassPath.codeSource(type);
+        Long known = ofLoader.get(location);
         if (known != null) {
             return known;
         }
-        CodeSource source = type.getProtectionDomain().getCodeSource();
-        URL location = source == null ? null : source.getLocation();
-        if (location == null || !location.getProtocol().equals("file")) {
+        if (!location.startsWith("file:")) {
             return ofClassFile(type);
         }
         try {
-            Path path = Path.of(location.toURI());
+            Path path = Path.of(new URI(location));
             long hash = (Files.isDirectory(path) ? ofDirectory(path) : ofJar(path)) | 1;
-            KNOWN.put(type.getProtectionDomain(), hash);
+            ofLoader.put(location, hash);
             return hash;
         } catch (IOException | UncheckedIOException | URISyntaxException | IllegalArgumentException unreadable) {
             return ofClassFile(type);

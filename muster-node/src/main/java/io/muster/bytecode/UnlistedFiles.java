@@ -33,7 +33,7 @@ final class UnlistedFiles {
         Set<Class<?>> seen = new HashSet<>(roots);
         for (ArrayDeque<Class<?>> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
             Class<?> type = queue.remove();
-            boolean own = roots.stream().anyMatch(root -> Classes.sameSource(root, type));
+            boolean own = roots.stream().anyMatch(root -> Classes.sameDeclaredSource(root, type));
             if (Classes.isOfJdk(type) || (type.getName().startsWith("io.muster.") && !own)) {
                 continue;
             }

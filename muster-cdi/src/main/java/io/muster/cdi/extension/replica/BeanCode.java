@@ -21,7 +21,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -83,22 +82,14 @@ public final class BeanCode {
 
     private boolean isOfApplication(Class<?> type) {
         return roots.stream()
-                .anyMatch(root -> sameSource(root, type)
-                        && (!sameSource(root, BeanCode.class) || Classes.sameApplication(type, root)));
+                .anyMatch(root -> Classes.sameDeclaredSource(root, type)
+                        && (!Classes.sameDeclaredSource(root, BeanCode.class) || Classes.sameApplication(type, root)));
     }
 
     /** The name decides in an uber-jar, where all classes have one source. */
     private static boolean isOfMuster(Class<?> type) {
-        return sameSource(type, BeanCode.class) && type.getName().startsWith("io.muster.");
-    }
-
-    private static boolean sameSource(Class<?> one, Class<?> other) {
-        return Objects.equals(location(one), location(other));
-    }
-
-    private static @Nullable String location(Class<?> type) {
-        CodeSource source = type.getProtectionDomain().getCodeSource();
-        return source == null ? null : String.valueOf(source.getLocation());
+        return Classes.sameDeclaredSource(type, BeanCode.class)
+                && type.getName().startsWith("io.muster.");
     }
 
     synchronized long fingerprint() {
