@@ -3,11 +3,9 @@ package io.muster.cdi.extension;
 import io.muster.cdi.extension.model.ClassProxy;
 import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.inject.spi.AnnotatedType;
-import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.InjectionTarget;
 import java.lang.reflect.Method;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
@@ -16,8 +14,7 @@ import java.util.function.Predicate;
  *
  * @param <T> the bean class
  */
-final class InterceptedTarget<T> implements InjectionTarget<T> {
-    private final InjectionTarget<T> target;
+final class InterceptedTarget<T> extends ForwardingTarget<T> {
     private final AnnotatedType<T> type;
     private final Class<T> bean;
     private final boolean facade;
@@ -36,7 +33,7 @@ final class InterceptedTarget<T> implements InjectionTarget<T> {
             boolean facade,
             Predicate<Method> wanted,
             InterceptionGaps.Handler handler) {
-        this.target = target;
+        super(target);
         this.type = type;
         this.bean = type.getJavaClass();
         this.facade = facade;
@@ -51,7 +48,7 @@ final class InterceptedTarget<T> implements InjectionTarget<T> {
                     bean,
                     (self, method, arguments) -> handler.handle(new UninterceptedCall(bean, self, method, arguments))));
         }
-        T instance = target.produce(context);
+        T instance = super.produce(context);
         return bean.cast(
                 gaps.computeIfAbsent(instance.getClass(), subclass -> new InterceptionGaps(bean, subclass, wanted))
                         .close(instance, handler));
@@ -60,31 +57,21 @@ final class InterceptedTarget<T> implements InjectionTarget<T> {
     @Override
     public void inject(T instance, CreationalContext<T> context) {
         if (!facade) {
-            target.inject(instance, context);
+            super.inject(instance, context);
         }
     }
 
     @Override
     public void postConstruct(T instance) {
         if (!facade) {
-            target.postConstruct(instance);
+            super.postConstruct(instance);
         }
     }
 
     @Override
     public void preDestroy(T instance) {
         if (!facade) {
-            target.preDestroy(instance);
+            super.preDestroy(instance);
         }
-    }
-
-    @Override
-    public void dispose(T instance) {
-        target.dispose(instance);
-    }
-
-    @Override
-    public Set<InjectionPoint> getInjectionPoints() {
-        return target.getInjectionPoints();
     }
 }
