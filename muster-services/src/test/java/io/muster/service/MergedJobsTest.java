@@ -2,11 +2,19 @@ package io.muster.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.Consistency;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.job.JobOptions;
+import io.muster.service.sharding.internal.PartClient;
+import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.work.internal.WorkflowModule;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.internal.journal.state.JournalQueries;
+import io.muster.service.workflow.internal.journal.state.RunKey;
+import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,5 +114,37 @@ class MergedJobsTest extends WorkFixture {
         assertEquals(0, listed(ProblemKind.FAILURE_DROPPED).size());
         burst(-2, REFRESH, 10);
         assertEquals(1, listed(ProblemKind.FAILURE_DROPPED).size());
+    }
+
+    @Test
+    void aSnapshotKeepsTheReplacedJobAndTheFollowUp() throws Exception {
+        start(8);
+        String replaced = node().jobs().of(Work::call).enqueue("k", 20, REFRESH).runId();
+        run(25);
+        burst(20, REFRESH, 1);
+        assertEquals(2, begun.size());
+        var sim = cluster.sim();
+        sim.ids().forEach(id -> sim.node(id).administration().snapshot("muster-shard-0", Duration.ofSeconds(5)));
+        sim.ids().forEach(sim::crash);
+        sim.ids().forEach(sim::restart);
+        run(10);
+        // Sends the query of a caller that has been waiting for the first job since before the crash.
+        var first = new JournalQueries.OutcomeOf(new RunKey("job:call", "k"), 0);
+        var outcome =
+                journal().read(new ShardId("default", 0), Consistency.LINEARIZABLE, JournalQueries.OUTCOME, first);
+        assertEquals(replaced, outcome.info().runId());
+        run(60);
+        // The crash has interrupted the second job, so it begins again before its follow-up.
+        assertEquals(4, begun.size());
+    }
+
+    private PartClient<?, ?, ?> journal() throws ReflectiveOperationException {
+        Object at = node().unwrap(WorkflowModule.class);
+        for (String name : List.of("started", "engine", "client")) {
+            Field field = at.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            at = field.get(at);
+        }
+        return (PartClient<?, ?, ?>) at;
     }
 }
