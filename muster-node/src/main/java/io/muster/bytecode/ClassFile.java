@@ -59,6 +59,9 @@ public final class ClassFile {
     private final String[] texts;
 
     private final Set<String> constantFields = new HashSet<>();
+    /** For each annotated member, the file offset of its annotations. */
+    private final Map<String, Integer> annotations = new TreeMap<>();
+
     private final Map<String, Code> codes = new TreeMap<>();
     private final Map<String, MethodBody> decoded = new ConcurrentHashMap<>();
     /** For each bootstrap method the indexes of its arguments. */
@@ -224,6 +227,41 @@ public final class ClassFile {
     public boolean hasDebugTables(String nameAndDescriptor) {
         Code code = codes.get(nameAndDescriptor);
         return code != null && code.debug();
+    }
+
+    /** Returns the elements that an annotation of a method sets. Reflection cannot tell them from the defaults. */
+    public Set<String> explicitElements(String nameAndDescriptor, Class<?> annotation) {
+        Integer offset = annotations.get(nameAndDescriptor);
+        if (offset != null) {
+            ByteBuffer at = in.duplicate().position(offset);
+            for (int left = at.getChar(); left > 0; left--) {
+                String type = texts[at.getChar()];
+                Set<String> names = readElements(at);
+                if (type.equals(annotation.descriptorString())) {
+                    return names;
+                }
+            }
+        }
+        return Set.of();
+    }
+
+    private Set<String> readElements(ByteBuffer at) {
+        Set<String> names = new HashSet<>();
+        for (int left = at.getChar(); left > 0; left--) {
+            names.add(texts[at.getChar()]);
+            // Skips the value (JVMS 4.7.16.1). The operand of an array is the number of values that follow.
+            for (int values = 1; values > 0; values--) {
+                int tag = at.get();
+                int operand = at.getChar();
+                switch (tag) {
+                    case '[' -> values += operand;
+                    case '@' -> readElements(at);
+                    case 'e' -> at.getChar();
+                    default -> {}
+                }
+            }
+        }
+        return names;
     }
 
     /** Returns the decoded code of a method. */
@@ -395,6 +433,8 @@ public final class ClassFile {
                     constantFields.add(member);
                 } else if (name.equals("Code")) {
                     codes.put(member + descriptor, readCode());
+                } else if (name.equals("RuntimeVisibleAnnotations")) {
+                    annotations.put(member + descriptor, in.position());
                 }
             });
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.internal.problems.ProblemKind;
+import io.muster.service.job.JobOptions;
 import io.muster.service.job.Overlap;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.lock.Held;
@@ -12,6 +13,7 @@ import io.muster.service.lock.internal.LockService;
 import io.muster.service.queue.QueueLimits;
 import io.muster.service.schedule.NextRun;
 import io.muster.service.schedule.Schedule;
+import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.StartOptions;
 import java.time.Duration;
 import java.util.List;
@@ -125,5 +127,24 @@ class StuckWorkTest extends WorkFixture {
         assertTrue(cluster.sim().await(waiter).token() > held.token());
         assertFalse(held.valid());
         assertTrue(other.valid());
+    }
+
+    @Test
+    void aDeclaredTimeoutCountsEvenIfItEqualsTheDefault() {
+        start(8);
+        JobOptions options = JobOptions.DEFAULT
+                .withName("report")
+                .withAttempts(ActivityOptions.DEFAULT.withTimeout(Duration.ofMinutes(5)));
+        cluster.sim().ids().stream().map(cluster::on).forEach(on -> on.jobs()
+                .register(new Report(new Work(on)), "print", options));
+        node().jobs().of(Report::print).enqueue(200);
+        assertStuck(60);
+        assertEquals(1, begun.size());
+    }
+
+    public record Report(Work work) {
+        public void print(Integer seconds) throws Exception {
+            work.call(seconds);
+        }
     }
 }

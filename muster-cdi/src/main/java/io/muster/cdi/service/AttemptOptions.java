@@ -1,11 +1,14 @@
 package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import io.muster.cdi.Activity;
 import io.muster.cdi.Job;
 import io.muster.service.internal.Names;
 import io.muster.service.queue.internal.QueueConfig;
 import io.muster.service.workflow.ActivityOptions;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class AttemptOptions {
     private AttemptOptions() {}
 
-    static ActivityOptions of(Activity declared, Inspection inspection) {
+    static ActivityOptions of(Method method, Activity declared, Inspection inspection) {
         return new ActivityOptions(
                 declared.retries(),
                 declared.backoff(),
                 duration("delay", declared.delay(), inspection),
-                duration("timeout", declared.timeout(), inspection),
+                timeout(method, Activity.class, declared.timeout(), inspection),
                 declared.sql(),
                 limits(
                         declared.maxDelay(),
@@ -34,12 +37,12 @@ final class AttemptOptions {
                 declared.pure());
     }
 
-    static ActivityOptions of(Job declared, Inspection inspection) {
+    static ActivityOptions of(Method method, Job declared, Inspection inspection) {
         return new ActivityOptions(
                 declared.retries(),
                 declared.backoff(),
                 duration("delay", declared.delay(), inspection),
-                duration("timeout", declared.timeout(), inspection),
+                timeout(method, Job.class, declared.timeout(), inspection),
                 declared.sql(),
                 limits(
                         declared.maxDelay(),
@@ -48,6 +51,17 @@ final class AttemptOptions {
                         declared.totalTimeout(),
                         inspection),
                 queue(declared.queue(), inspection));
+    }
+
+    /** Returns the instance in {@link ActivityOptions#DEFAULT} if the annotation leaves out the timeout. */
+    private static Duration timeout(Method method, Class<?> annotation, String text, Inspection inspection) {
+        Duration timeout = duration("timeout", text, inspection);
+        boolean declared = !timeout.equals(ActivityOptions.DEFAULT.timeout())
+                || ClassFile.find(method.getDeclaringClass())
+                        .filter(file -> file.explicitElements(Classes.signature(method), annotation)
+                                .contains("timeout"))
+                        .isPresent();
+        return declared ? timeout : ActivityOptions.DEFAULT.timeout();
     }
 
     private static ActivityOptions.Limits limits(

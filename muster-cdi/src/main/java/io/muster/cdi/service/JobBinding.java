@@ -87,7 +87,7 @@ final class JobBinding implements ServiceBinding {
             JobOptions options = new JobOptions(
                     job.name(),
                     AttemptOptions.duration("retention", job.retention(), inspection),
-                    AttemptOptions.of(job, inspection));
+                    AttemptOptions.of(method, job, inspection));
             Duration keyWindow = AttemptOptions.keyWindow(job.keyWindow(), inspection);
             var unused = JobClient.add(trial, bean, method, options, keyWindow, arguments -> null);
             jobs.add(new Found(bean, method, options, keyWindow));

@@ -170,7 +170,7 @@ final class WorkflowBinding implements ServiceBinding {
         }
         try {
             String name = annotation.name().isEmpty() ? where : annotation.name();
-            ActivityOptions options = AttemptOptions.of(annotation, inspection);
+            ActivityOptions options = AttemptOptions.of(method, annotation, inspection);
             trial.add(name, options, bean, method, arguments -> null);
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {

@@ -271,4 +271,10 @@ public final class ActivityType implements RecordedArguments.Callee {
     Object result(Bytes bytes) {
         return Payloads.decode("the recorded result of " + name, result, bytes);
     }
+
+    /** Returns whether the application has set the timeout, even if to the default's value. */
+    @SuppressWarnings("ReferenceEquality") // ActivityOptions is a released record, so it cannot gain a flag
+    public boolean declaresTimeout() {
+        return options.timeout() != ActivityOptions.DEFAULT.timeout();
+    }
 }

@@ -16,7 +16,6 @@ import io.muster.service.internal.sql.StepOwner;
 import io.muster.service.internal.stalls.DueWork;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.queue.internal.TicketTable;
-import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
@@ -250,7 +249,7 @@ final class ActivityRun {
                 throw new InterruptedException("the execution or its leader has ended");
             }
             // An attempt may take the whole timeout that it has declared.
-            if (type.options().timeout().equals(ActivityOptions.DEFAULT.timeout())) {
+            if (!type.declaresTimeout()) {
                 progress.begin(
                         "activity '" + type.name() + "' neither returns nor sends a heartbeat"
                                 + (type.options().queue().isEmpty()
