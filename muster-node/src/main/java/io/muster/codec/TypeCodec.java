@@ -13,6 +13,7 @@ import io.muster.codec.shape.PlainCopies;
 import io.muster.codec.shape.SensitiveMembers;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Tracker;
+import io.muster.codec.type.Losses;
 import io.muster.codec.type.Resolved;
 import io.muster.platform.ReplayScope;
 import java.lang.reflect.Type;
@@ -44,6 +45,7 @@ public final class TypeCodec<T> {
 
     // The cached result of sensitiveFields(), or null. Racing threads may compute it twice.
     private volatile @Nullable Set<String> sensitiveFields;
+    private volatile boolean warnedOfLoss;
 
     /** Creates the codec of a shape. {@code where} begins the message of each failure. */
     public TypeCodec(Type type, String where, Shape<T> shape) {
@@ -153,6 +155,40 @@ public final class TypeCodec<T> {
         Unpacker in = new Unpacker(bytes, offset, bytes.length - offset);
         T value = read(in);
         in.finish();
+        return value;
+    }
+
+    /**
+     * Decodes a value that a service stores, and checks that its containers keep all their elements.
+     *
+     * @throws MalformedValueException if the bytes are not a value of this type, or if it loses elements and {@code
+     *     muster.codec.accept-loss} does not name the type
+     */
+    public @Nullable T decodeStored(byte[] bytes) {
+        return decodeCounting(bytes, false);
+    }
+
+    /** Decodes a value of which no service keeps a copy. It only logs lost elements, as a refusal would lose all. */
+    public @Nullable T decodeRemoved(byte[] bytes) {
+        return decodeCounting(bytes, true);
+    }
+
+    private @Nullable T decodeCounting(byte[] bytes, boolean removed) {
+        Unpacker in = new Unpacker(bytes);
+        in.watchSizes();
+        T value = read(in);
+        in.finish();
+        if (in.takeShrunk()) {
+            // The property separates its names by commas.
+            String name = Resolved.print(type).replaceAll(", ?", ";");
+            if (!removed) {
+                Losses.requireAccepted(in, name);
+            }
+            if (!warnedOfLoss) {
+                warnedOfLoss = true;
+                Losses.warnOfElements(name);
+            }
+        }
         return value;
     }
 

@@ -42,6 +42,7 @@ public final class Unpacker {
     private boolean watchesOrder;
     private boolean reordered;
     private boolean shrunk;
+    private boolean watchesSizes;
     private @Nullable Object attachment;
     private @Nullable Object extensions;
 
@@ -116,6 +117,16 @@ public final class Unpacker {
     /** Returns whether a decoded sorted collection has another order than the encoded one. */
     public boolean reordered() {
         return reordered;
+    }
+
+    /** Makes decoding also count the elements that constructors remove, as it always does for a snapshot. */
+    public void watchSizes() {
+        watchesSizes = true;
+    }
+
+    /** Returns whether {@link #watchSizes} was called. */
+    public boolean watchesSizes() {
+        return watchesSizes;
     }
 
     /** Records a loss if a decoded container holds fewer elements than were stored. */

@@ -160,13 +160,13 @@ public final class RecordShape implements Shape<Object> {
         NoteReader notes = NoteReader.of(in);
         boolean[] stored = notes == null && blank == null ? null : new boolean[members.count()];
         @Nullable Object[] values = members.read(in, null, stored);
-        if (notes == null || stored == null) {
+        if (notes == null && !in.watchesSizes()) {
             return construct(position, null, values, stored);
         }
         long[] sizes = restore.sizes(values);
         Object made = construct(position, notes, values, stored);
         restore.compareSizes(in, sizes, made);
-        if (defaults.areUnchecked(stored)) {
+        if (notes != null && stored != null && defaults.areUnchecked(stored)) {
             defaults.check(in, members, stored, () -> construct(position, notes, values, stored));
         }
         return made;

@@ -25,7 +25,7 @@ public final class Losses implements AutoCloseable {
             "Restore the comparator, equals, constructor or size limit that kept all elements";
     private static final ThreadLocal<@Nullable Losses> CURRENT = new ThreadLocal<>();
 
-    /** The fields in {@code muster.codec.accept-loss}. They apply to all nodes in this JVM. */
+    /** The names in {@code muster.codec.accept-loss}. They apply to all nodes in this JVM. */
     private static final Set<String> ACCEPTED = ConcurrentHashMap.newKeySet();
 
     /** The encodings of nil, false, 0, an empty string, array, map and byte string, and both kinds of 0.0. */
@@ -144,15 +144,27 @@ public final class Losses implements AutoCloseable {
         Losses losses = CURRENT.get();
         if (areTolerated()) {
             add(ELEMENTS + field);
-        } else if (ACCEPTED.contains(field) || (losses != null && losses.undoes)) {
-            LOG.log(
-                    Logger.Level.WARNING,
-                    "restoring the state has lost " + ELEMENTS + field
-                            + ". Check that no write changes a key inside a set or map");
-        } else {
-            throw in.malformed("this build would lose " + ELEMENTS + field + ". " + KEEP_ELEMENTS
-                    + ". If a write has made two keys equal, restart all nodes with muster.codec.accept-loss=" + field);
+            return;
         }
+        if (losses == null || !losses.undoes) {
+            requireAccepted(in, field);
+        }
+        warnOfElements(field);
+    }
+
+    /** Throws unless {@code muster.codec.accept-loss} names a field or type that has lost elements. */
+    public static void requireAccepted(Unpacker in, String name) {
+        if (!ACCEPTED.contains(name)) {
+            throw in.malformed("this build would lose " + ELEMENTS + name + ". " + KEEP_ELEMENTS
+                    + ". If a write has made two keys equal, restart all nodes with muster.codec.accept-loss=" + name);
+        }
+    }
+
+    /** Logs that a field or type has lost elements. */
+    public static void warnOfElements(String name) {
+        LOG.log(
+                Logger.Level.WARNING,
+                "loading has lost " + ELEMENTS + name + ". Check that no write or new build makes two keys equal");
     }
 
     void addDropped(String member) {

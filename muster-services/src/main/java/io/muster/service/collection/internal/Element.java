@@ -160,17 +160,26 @@ final class Element<T> {
 
     /** Decodes a value for a caller that only reads it. Fields that this build lacks are left out. */
     T decode(Bytes bytes) {
+        return decodeWith(() -> codec.decodeStored(bytes.array()));
+    }
+
+    /** Decodes a value that has left the collection, even if its containers lose elements. */
+    T decodeRemoved(Bytes bytes) {
+        return decodeWith(() -> codec.decodeRemoved(bytes.array()));
+    }
+
+    private T decodeWith(Supplier<@Nullable T> decoder) {
         try {
             if (mayChange && !readPartly) {
                 try (Losses losses = Losses.recordAlsoInJson()) {
-                    T value = Objects.requireNonNull(codec.decode(bytes.array()));
+                    T value = Objects.requireNonNull(decoder.get());
                     if (losses.names().isEmpty()) {
                         return value;
                     }
                     readPartly = true;
                 }
             }
-            return Objects.requireNonNull(codec.decode(bytes.array()));
+            return Objects.requireNonNull(decoder.get());
         } catch (MalformedValueException e) {
             throw new ServiceException(
                     ServiceCodes.VALUE_MISMATCH,

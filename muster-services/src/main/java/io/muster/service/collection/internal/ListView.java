@@ -98,7 +98,7 @@ final class ListView<E> extends AbstractList<E> implements ReplicatedList<E>, Vi
     }
 
     private Optional<E> removed(DataReply reply) {
-        return Optional.ofNullable(elements.decodeOrNull(DataAccess.valueOf(reply)));
+        return Optional.ofNullable(DataAccess.valueOf(reply)).map(elements::decodeRemoved);
     }
 
     @Override

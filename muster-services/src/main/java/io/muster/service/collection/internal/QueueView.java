@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ReplicatedPriorityQueue}. */
@@ -19,9 +20,9 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         return new QueueView<>(other, keys.with(other), values);
     }
 
-    private Optional<Item<K, V>> item(DataReply reply) {
+    private Optional<Item<K, V>> item(DataReply reply, Function<Bytes, V> decoder) {
         return reply instanceof DataReply.Item item
-                ? Optional.of(new Item<>(keys.decode(item.key()), values.decode(item.value()), item.priority()))
+                ? Optional.of(new Item<>(keys.decode(item.key()), decoder.apply(item.value()), item.priority()))
                 : Optional.empty();
     }
 
@@ -39,8 +40,10 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         Bytes encodedValue = values.encode(value);
         values.beforeOverwrite(() -> access.find(encodedKey));
         access.admit(encodedKey, encodedValue);
-        return item(access.write(
-                new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity)));
+        return item(
+                access.write(
+                        new DataCommand.Offer(name(), access.type(), encodedKey, encodedValue, priority, capacity)),
+                values::decodeRemoved);
     }
 
     @Override
@@ -97,7 +100,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
 
     @Override
     public Optional<Item<K, V>> find(K key) {
-        return item(first(new DataQuery.Find(keys.encode(key))));
+        return item(first(new DataQuery.Find(keys.encode(key))), values::decode);
     }
 
     private DataReply first(DataQuery query) {
@@ -109,7 +112,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     public Optional<Item<K, V>> remove(K key) {
         return access.update(keys.encode(key), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0)
                         instanceof DataReply.Item item
-                ? Optional.of(new Item<>(key, values.decode(item.value()), item.priority()))
+                ? Optional.of(new Item<>(key, values.decodeRemoved(item.value()), item.priority()))
                 : Optional.empty();
     }
 
@@ -124,7 +127,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
     }
 
     private Optional<Item<K, V>> peek(boolean highest) {
-        return item(end(highest));
+        return item(end(highest), values::decode);
     }
 
     private DataReply end(boolean highest) {
@@ -160,7 +163,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
                 throw newer;
             }
         }
-        return item(reply);
+        return item(reply, values::decodeRemoved);
     }
 
     /**
@@ -174,7 +177,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
         while (current.end(highest) instanceof DataReply.Item first) {
             values.requireWhole(first.value());
             if (access.swap(first.key(), first.value(), null) instanceof DataReply.Item taken) {
-                return item(new DataReply.Item(first.key(), taken.value(), taken.priority()));
+                return item(new DataReply.Item(first.key(), taken.value(), taken.priority()), values::decodeRemoved);
             }
             limit.run();
         }
@@ -212,7 +215,7 @@ record QueueView<K, V>(DataAccess access, Keys<K> keys, Element<V> values)
                                 last == null ? null : new DataTable.Rank(last.priority(), last.arrival()), descending))
                         .entries())
                 .decoded(
-                        entry -> item(entry.item()).orElseThrow(),
+                        entry -> item(entry.item(), values::decode).orElseThrow(),
                         entry -> access.update(entry.key(), DataCommand.Condition.ALWAYS, Bytes.EMPTY, null, 0));
     }
 

@@ -29,7 +29,10 @@ record Slots<V>(DataAccess access, Element<V> values) {
         if (value != null && when != DataCommand.Condition.ABSENT) {
             values.beforeOverwrite(() -> access.at(Consistency.LINEARIZABLE).find(key));
         }
-        return values.decodeOrNull(DataAccess.valueOf(access.update(key, when, Bytes.EMPTY, encode(value), ttlMillis)));
+        Bytes old = DataAccess.valueOf(access.update(key, when, Bytes.EMPTY, encode(value), ttlMillis));
+        return old == null || when == DataCommand.Condition.ABSENT
+                ? values.decodeOrNull(old)
+                : values.decodeRemoved(old);
     }
 
     private @Nullable Bytes encode(@Nullable V value) {

@@ -226,8 +226,10 @@ final class Turn {
                     .waiting()
                     .builds()
                     .beforeRead(worker.registry().statePlace(address().type(), type));
-            return Optional.ofNullable(
-                    (S) worker.registry().waiting().builds().<@Nullable Object>read(() -> codec.decode(bytes.array())));
+            return Optional.ofNullable((S) worker.registry()
+                    .waiting()
+                    .builds()
+                    .<@Nullable Object>read(() -> codec.decodeStored(bytes.array())));
         } catch (Unreadable newer) {
             throw held(newer);
         }

@@ -93,7 +93,8 @@ public record MessageType<T>(
             builds.beforeRead(place);
         }
         try {
-            return builds.read(() -> Objects.requireNonNull(codec.decode(bytes.array())));
+            return builds.read(() -> Objects.requireNonNull(
+                    place == null ? codec.decodeRemoved(bytes.array()) : codec.decodeStored(bytes.array())));
         } catch (MalformedValueException e) {
             throw new ServiceException(
                     ServiceCodes.MESSAGE_MISMATCH,

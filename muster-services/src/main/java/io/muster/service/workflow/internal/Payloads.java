@@ -170,18 +170,21 @@ public final class Payloads {
         try {
             return codec.decode(bytes.array());
         } catch (MalformedValueException e) {
-            throw Refusals.invalid(what + " does not decode as " + codec.type().getTypeName() + ": " + e.getMessage());
+            throw misfit(what, codec, e);
         }
+    }
+
+    private static RuntimeException misfit(String what, TypeCodec<Object> codec, MalformedValueException e) {
+        return Refusals.invalid(what + " does not decode as " + codec.type().getTypeName() + ": " + e.getMessage());
     }
 
     /** Like {@link #decode}, but throws {@link Unreadable} if a part of the value needs a newer build. */
     @Nullable
     Object decodeWhole(String what, TypeCodec<Object> codec, Bytes bytes) {
         try {
-            return builds.<@Nullable Object>read(() -> codec.decode(bytes.array()));
+            return builds.<@Nullable Object>read(() -> codec.decodeStored(bytes.array()));
         } catch (MalformedValueException e) {
-            // Decodes again, to throw the exception that has a message for the user.
-            return decode(what, codec, bytes);
+            throw misfit(what, codec, e);
         }
     }
 
