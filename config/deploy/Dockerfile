@@ -1,12 +1,29 @@
 # The example as an image. From the repository root, after "mvn package":
 #   docker build -f config/deploy/Dockerfile -t muster-example:1 muster-helidon-example/target
-FROM eclipse-temurin:21-jre
+ARG JDK=25
+FROM eclipse-temurin:${JDK}-jre
 RUN useradd --uid 10001 --user-group muster && install -d -o muster -g muster /data
 COPY libs /app/libs
 COPY muster-helidon-example.jar /app/
+# From JDK 25 on, start one node and stop it again. The JVM then writes its AOT cache, which shortens later starts.
+SHELL ["/bin/bash", "-ec"]
+RUN touch /app/jvm.options; \
+    java -XX:+PrintFlagsFinal -version | grep AOTCacheOutput || exit 0; \
+    timeout --foreground -s KILL 600 java -XX:AOTCacheOutput=/app/start.aot -Dserver.port=8080 \
+        -Dmuster.data.dir=/app/training -jar /app/muster-helidon-example.jar & \
+    node=$!; \
+    until (exec 3<>/dev/tcp/127.0.0.1/8080 && \
+            printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3 && \
+            head -n 1 <&3 | grep ' 20') 2>/dev/null; do \
+        kill -0 $node; sleep 1; \
+    done; \
+    sleep 5; kill $node; wait $node || true; \
+    rm -r /app/training; \
+    chmod a+r /app/start.aot; \
+    echo -XX:AOTCache=/app/start.aot >/app/jvm.options
 ENV SERVER_HOST=0.0.0.0 SERVER_PORT=8080 MUSTER_NODE_HOST=0.0.0.0 MUSTER_DATA_DIR=/data/muster
 USER 10001
 VOLUME /data
 EXPOSE 8080 9993
 # No shell, so that SIGTERM reaches the JVM and the node transfers leadership.
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=70", "-jar", "/app/muster-helidon-example.jar"]
+ENTRYPOINT ["java", "@/app/jvm.options", "-XX:MaxRAMPercentage=70", "-jar", "/app/muster-helidon-example.jar"]
