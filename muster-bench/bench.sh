@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh [peers [rounds [secs [systems [scenarios]]]]] Muster beside other Raft libraries; writes tables and charts
-#   bench.sh rate [rounds [secs [systems [loads]]]] the highest rate of independent requests with a p99 under 50 ms; needs Linux and cc
-#   bench.sh latency [rounds [secs [rate [systems]]]] latency at a fixed rate on all nodes, with snapshots, and the causes of its tail
+#   bench.sh rate [rounds [secs [systems [loads]]]] the highest rate of independent requests with a p99 under 50 ms
+#   bench.sh latency [rounds [secs [rates [systems [loads]]]]] latency at fixed rates, and the seconds with a p99 over 50 ms
+#   bench.sh tail [secs [rate [systems [loads]]]] the causes of the slowest requests
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh pause [rounds [entries [bytes]]] longest calls during snapshots of mutable and of immutable values
@@ -22,11 +23,14 @@
 #   bench.sh services [rounds [secs]] map and lock against a replicated bean; idle locks and schedules
 #   bench.sh entities [rounds [secs]] persisted entity calls against plain writes
 #   bench.sh entities-against CLASS_PATH [rounds [secs [warm-up secs]]] the same calls against another build
-#   bench.sh workflows [rounds [secs]] workflows against DBOS on PostgreSQL; cost of open workflows
+#   bench.sh workflows [rounds [secs]] workflows with ordinary and with pure steps; cost of open workflows
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
-#   bench.sh jobs [rounds [throughput]] jobs against db-scheduler on PostgreSQL; cost of a backlog and of stored schedules
+#   bench.sh jobs [rounds [throughput]] bursts of jobs; cost of a backlog and of stored schedules
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
-# The systems baseline and baseline_bean run another build of Muster: set BENCH_BASELINE to its class path.
+# rate, latency and tail need Linux and cc, and keep each sample in a CSV file. Separate several rates, systems or loads by commas.
+#   systems: bean keyed baseline_bean baseline_keyed jgroups jraft jraft_batched floor
+#   loads: writes mixed typical cloud_writes cloud_mixed cloud_typical
+# The systems whose names begin with baseline run another build of Muster: set BENCH_BASELINE to its class path.
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -36,10 +40,7 @@ JAVA_HOME=$(find_jdk)
 [ -n "$JAVA_HOME" ] || { echo "Muster needs a JDK 21 or newer and found none: install one, or set JAVA_HOME to it." >&2; exit 1; }
 export JAVA_HOME
 cd "$root"
-modules=(-Pbench,quick -pl muster-bench -am)
-if [ "${1:-}" = workflows ]; then modules+=(-Pdbos); fi
-if [ "${1:-}" = jobs ]; then modules+=(-Pdb-scheduler); fi
-mvn --batch-mode --quiet "${modules[@]}" dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >&2
+mvn --batch-mode --quiet -Pbench,quick -pl muster-bench -am dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >&2
 classpath=$here/target/classes:$root/muster-services/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
 if [ "${1:-}" = simulator ]; then
     # Pre-touch the heap so that page faults are not counted as simulator time.
@@ -53,7 +54,8 @@ fi
 flags=-Xmx2g
 case "${1:-peers}" in
     peers) program=compare.Comparison ;;
-    rate) program=compare.RateComparison; cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
+    rate) program=compare.RateComparison ;;
+    tail) program=compare.TailProfile ;;
     latency) program=compare.LatencyComparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     pause) program=PauseBenchmark; flags=-Xmx64m ;;
@@ -69,14 +71,17 @@ case "${1:-peers}" in
     services) program=ServicesBenchmark ;;
     entities) program=EntityBenchmark ;;
     entities-against) program=EntityComparison ;;
-    workflows) program=DbosWorkflows ;;
+    workflows) program=WorkflowBenchmark ;;
     growth) program=WorkflowGrowthBenchmark; flags=-Xmx4g ;;
-    jobs) program=DbSchedulerJobs; flags=-Xmx4g ;;
+    jobs) program=JobBenchmark; flags=-Xmx4g ;;
     capacity) program=CapacityBenchmark; flags="-Xmx1g -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1" ;;
     keys) program=KeysBenchmark; flags=-Xmx1434m ;;
     soak) program=SoakBenchmark; flags="-Xmx128m -XX:+UseSerialGC" ;;
     state) program=StateBenchmark; flags=-Xmx256m ;;
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
+esac
+case "${1:-}" in
+    rate | latency | tail) cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
 esac
 # The pattern is relative, because this file is read as Latin-1.
 cat >"$here/target/logging.properties" <<PROPERTIES

@@ -9,10 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -21,14 +19,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
 
 /**
- * Compares trivial jobs with those of another engine, in interleaved rounds. Then it measures what a backlog and stored
+ * Measures bursts of trivial jobs. Then it measures what a backlog and stored
  * schedules cost an idle cluster, and how fast a short and a long backlog are worked off.
  *
  * <p>Arguments: a directory for the data, then optionally the number of rounds and the word {@code throughput}, which
- * leaves out all but the comparison of the rates. The entry point is {@code DbSchedulerJobs}, which only the Maven
- * profile {@code db-scheduler} compiles.
+ * leaves out all but the rate.
  */
-final class JobBenchmark {
+public final class JobBenchmark {
     private static final int JOBS = 10_000;
     private static final int SINGLE_JOBS = 200;
     private static final int BACKLOG = 100_000;
@@ -56,8 +53,13 @@ final class JobBenchmark {
         STARTED.release();
     }
 
-    /** Runs everything, and prints each round and the medians. */
-    static void run(String[] arguments, Callable<JobRunner> other) throws Exception {
+    /**
+     * Runs everything, and prints each round and the medians.
+     *
+     * @param arguments see the class comment
+     * @throws Exception if a job is lost
+     */
+    public static void main(String[] arguments) throws Exception {
         if (arguments.length < 1
                 || arguments.length > 3
                 || (arguments.length > 1 && !arguments[1].matches("[1-9]\\d?"))
@@ -70,43 +72,33 @@ final class JobBenchmark {
                 arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5,
                 arguments.length > 2);
         try (var muster = new MusterJobs(benchmark.directory)) {
-            try (JobRunner peer = other.call()) {
-                benchmark.compare(muster, peer);
-            }
+            benchmark.bursts(muster);
             if (!benchmark.onlyThroughput) {
                 benchmark.scale(muster);
             }
         }
     }
 
-    private void compare(JobRunner muster, JobRunner peer) throws InterruptedException, TimeoutException {
-        warmUp(peer);
+    private void bursts(MusterJobs muster) throws InterruptedException, TimeoutException {
         warmUp(muster);
-        List<Double> rates = new ArrayList<>();
-        List<Double> bytes = new ArrayList<>();
-        List<Double> latencies = new ArrayList<>();
-        // Round 0 is not counted, because the first engine has been idle and neither has run single jobs.
-        for (int round = 0; round <= rounds; round++) {
-            boolean musterFirst = round % 2 != 0;
-            Sample first = measure(musterFirst ? muster : peer);
-            Sample second = measure(musterFirst ? peer : muster);
-            Sample ours = musterFirst ? first : second;
-            Sample theirs = musterFirst ? second : first;
-            if (round > 0) {
-                rates.add(ours.perSecond() / theirs.perSecond());
-                bytes.add((double) ours.bytes());
-                latencies.add(ours.medianMillis() / theirs.medianMillis());
-                print("round %d: Muster %s; %s %s", round, describe(ours), peer.name(), describe(theirs));
-            }
+        // The first round is not counted, because no single job has run yet.
+        measure(muster);
+        List<Sample> samples = new ArrayList<>();
+        for (int round = 1; round <= rounds; round++) {
+            samples.add(measure(muster));
+            print("round %d: %s", round, describe(samples.getLast()));
         }
         print(
-                "median Muster / %s: jobs/s %.2f (%.2f to %.2f)",
-                peer.name(), median(rates), Collections.min(rates), Collections.max(rates));
+                "jobs/s: %s",
+                Rounds.summary(samples.stream().map(Sample::perSecond).toList()));
         print(
-                "median allocation for a job on three nodes: %.1f kB (%.1f to %.1f)",
-                median(bytes) / 1000, Collections.min(bytes) / 1000, Collections.max(bytes) / 1000);
+                "kB allocated for a job on three nodes: %s",
+                Rounds.summary(
+                        samples.stream().map(each -> each.bytes() / 1000.0).toList()));
         if (!onlyThroughput) {
-            print("median Muster / %s: time from enqueue to start %.2f", peer.name(), median(latencies));
+            print(
+                    "ms from enqueue to start: %s",
+                    Rounds.summary(samples.stream().map(Sample::medianMillis).toList()));
         }
     }
 
@@ -116,15 +108,15 @@ final class JobBenchmark {
                 + (onlyThroughput ? "" : String.format(Locale.ROOT, ", %.2f ms", sample.medianMillis()));
     }
 
-    /** The compiler shares the cores with the load, so both engines take long to reach their rates. */
-    private void warmUp(JobRunner engine) throws InterruptedException, TimeoutException {
+    /** The compiler shares the cores with the load, so the nodes take long to reach their rate. */
+    private void warmUp(MusterJobs engine) throws InterruptedException, TimeoutException {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < WARM_UP.toNanos()) {
             runBulk(engine);
         }
     }
 
-    private void runBulk(JobRunner engine) throws InterruptedException, TimeoutException {
+    private void runBulk(MusterJobs engine) throws InterruptedException, TimeoutException {
         STARTED.drainPermits();
         engine.enqueueAll(ids(JOBS));
         awaitStarts(JOBS);
@@ -132,7 +124,7 @@ final class JobBenchmark {
     }
 
     /** The rate counts from the enqueue to the last durable end. The allocation includes the expiry of the jobs. */
-    private Sample measure(JobRunner engine) throws InterruptedException, TimeoutException {
+    private Sample measure(MusterJobs engine) throws InterruptedException, TimeoutException {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         long allocated = threads.getTotalThreadAllocatedBytes();
         long begin = System.nanoTime();
@@ -143,7 +135,7 @@ final class JobBenchmark {
         return new Sample(perSecond, bytes, onlyThroughput ? Double.NaN : medianMillisToStart(engine));
     }
 
-    private double medianMillisToStart(JobRunner engine) throws InterruptedException, TimeoutException {
+    private double medianMillisToStart(MusterJobs engine) throws InterruptedException, TimeoutException {
         STARTED.drainPermits();
         List<Double> millis = new ArrayList<>();
         try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {

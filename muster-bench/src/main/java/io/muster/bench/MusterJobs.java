@@ -14,13 +14,13 @@ import java.time.Duration;
 import java.util.List;
 
 /** The jobs of {@link JobBenchmark} as a bean on three nodes. */
-final class MusterJobs implements JobRunner {
+final class MusterJobs implements AutoCloseable {
     private static final String QUEUE = "backlog";
 
     private final BeanCluster cluster;
     private final List<Services> nodes;
 
-    /** The trivial job. The retention is short, because the other engine keeps no job that has ended. */
+    /** The trivial job. The retention is short, so that ended jobs do not fill the shards. */
     @ApplicationScoped
     public static class Counter {
         /** Called by the container. */
@@ -45,23 +45,16 @@ final class MusterJobs implements JobRunner {
         return nodes.get(Math.floorMod(id, nodes.size())).jobs().of(Counter::count);
     }
 
-    @Override
-    public String name() {
-        return "Muster";
-    }
-
-    @Override
-    public void enqueue(long id) {
+    void enqueue(long id) {
         job(id).enqueue(Long.toString(id), id, StartOptions.DEFAULT);
     }
 
-    @Override
-    public void enqueueAll(List<Long> ids) {
+    void enqueueAll(List<Long> ids) {
         job(ids.getFirst()).enqueueAll(ids, String::valueOf, id -> StartOptions.DEFAULT);
     }
 
-    @Override
-    public boolean idle() {
+    /** Returns whether every job has ended durably. */
+    boolean idle() {
         return nodes.getFirst().workflows().counts().stream()
                 .allMatch(count -> count.state().closed());
     }

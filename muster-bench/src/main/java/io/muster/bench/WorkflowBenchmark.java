@@ -17,13 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Compares workflows of ten trivial steps with those of another engine, in interleaved rounds. Then it measures heap
+ * Measures workflows of ten trivial steps, ordinary and pure ones in interleaved rounds. Then it measures heap
  * and time per step beside some open workflows, and beside ten times as many.
  *
  * <p>Arguments: a directory for the data, then optionally the number of rounds and the seconds of each measurement.
- * The entry point is {@code DbosWorkflows}, which only the Maven profile {@code dbos} compiles.
  */
-final class WorkflowBenchmark {
+public final class WorkflowBenchmark {
     private static final int CONCURRENT = 64;
     private static final int OPENERS = 256;
     private static final int OPEN_PER_SECOND = 1000;
@@ -44,8 +43,13 @@ final class WorkflowBenchmark {
         this.length = length;
     }
 
-    /** Runs everything, and prints each round and the medians. */
-    static void run(String[] arguments, Callable<WorkflowRunner> other) throws Exception {
+    /**
+     * Runs everything, and prints each round and the medians.
+     *
+     * @param arguments see the class comment
+     * @throws Exception if a workflow fails
+     */
+    public static void main(String[] arguments) throws Exception {
         if (arguments.length < 1 || !Stream.of(arguments).skip(1).allMatch(number -> number.matches("[1-9]\\d{0,3}"))) {
             System.err.println("usage: bench.sh workflows [ROUNDS [SECONDS]]");
             System.exit(2);
@@ -54,48 +58,43 @@ final class WorkflowBenchmark {
                 arguments.length > 1 ? Integer.parseInt(arguments[1]) : 5,
                 Duration.ofSeconds(arguments.length > 2 ? Integer.parseInt(arguments[2]) : 3));
         try (var muster = new MusterWorkflows(Path.of(arguments[0], "workflows-" + System.currentTimeMillis()))) {
-            try (WorkflowRunner peer = other.call()) {
-                for (WorkflowRunner engine : List.of(peer, muster)) {
-                    Rounds.warmUp(engine.name(), () -> benchmark
-                            .load(engine, CONCURRENT, Duration.ofSeconds(1))
-                            .perSecond());
-                }
-                benchmark.compare(muster, peer, CONCURRENT);
-                benchmark.compare(muster, peer, 1);
+            for (WorkflowRunner engine : List.of(muster, muster.pure())) {
+                Rounds.warmUp(engine.name(), () -> benchmark
+                        .load(engine, CONCURRENT, Duration.ofSeconds(1))
+                        .perSecond());
             }
-            // DBOS has no such steps, so they are compared only with ordinary ones.
-            benchmark.load(muster.pure(), CONCURRENT, benchmark.length);
+            benchmark.compare(muster.pure(), muster, CONCURRENT);
             benchmark.compare(muster.pure(), muster, 1);
             benchmark.scale(muster);
         }
     }
 
-    private void compare(WorkflowRunner muster, WorkflowRunner peer, int callers)
+    private void compare(WorkflowRunner pure, WorkflowRunner ordinary, int callers)
             throws InterruptedException, ExecutionException {
         List<Double> rates = new ArrayList<>();
         List<Double> latencies = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
-            boolean musterFirst = round % 2 == 1;
-            Sample first = load(musterFirst ? muster : peer, callers, length);
-            Sample second = load(musterFirst ? peer : muster, callers, length);
-            Sample ours = musterFirst ? first : second;
-            Sample theirs = musterFirst ? second : first;
-            rates.add(ours.perSecond() / theirs.perSecond());
-            latencies.add(ours.medianMillis() / theirs.medianMillis());
+            boolean pureFirst = round % 2 == 1;
+            Sample first = load(pureFirst ? pure : ordinary, callers, length);
+            Sample second = load(pureFirst ? ordinary : pure, callers, length);
+            Sample ofPure = pureFirst ? first : second;
+            Sample ofOrdinary = pureFirst ? second : first;
+            rates.add(ofPure.perSecond() / ofOrdinary.perSecond());
+            latencies.add(ofPure.medianMillis() / ofOrdinary.medianMillis());
             System.out.printf(
                     Locale.ROOT,
                     "%d concurrent, round %d: %s; %s%n",
                     callers,
                     round,
-                    describe(muster, ours),
-                    describe(peer, theirs));
+                    describe(pure, ofPure),
+                    describe(ordinary, ofOrdinary));
         }
         System.out.printf(
                 Locale.ROOT,
                 "%d concurrent, median %s / %s: workflows/s %s, latency %s%n",
                 callers,
-                muster.name(),
-                peer.name(),
+                pure.name(),
+                ordinary.name(),
                 Rounds.summary(rates),
                 Rounds.summary(latencies));
     }

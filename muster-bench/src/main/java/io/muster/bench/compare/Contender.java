@@ -2,7 +2,7 @@ package io.muster.bench.compare;
 
 import java.util.concurrent.CompletableFuture;
 
-/** One node of a system under comparison. Every system replicates a counter, and a write adds one to it. */
+/** One node of a system under comparison. It replicates the {@link Workload}, and counts the writes. */
 interface Contender {
     /** The time limit of each call, in seconds. */
     int TIMEOUT_SECONDS = 30;
@@ -32,9 +32,13 @@ interface Contender {
     /** Lets a system that polls use less of the processor while another one is measured. */
     default void rest(boolean resting) {}
 
-    /** Waits without a time limit: a timer for each call would be a cost of the harness. */
+    /**
+     * Makes a write, with a payment in place of the command if the workload is the typical one. Waits without a time
+     * limit: a timer for each call would be a cost of the harness.
+     */
     default void write(byte[] command) throws Exception {
-        writeAsync(command).get();
+        writeAsync(Workload.CURRENT == Workload.TYPICAL ? Payments.encode(Payments.next()) : command)
+                .get();
     }
 
     default void read() throws Exception {

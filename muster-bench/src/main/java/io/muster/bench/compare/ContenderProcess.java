@@ -70,7 +70,12 @@ public final class ContenderProcess {
             case "compiling" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
             case "snapshots" -> node.snapshots();
             case "arrivals" ->
-                new OpenLoop(entrance, Integer.parseInt(words[1]), Duration.parse(words[3]), Duration.parse(words[4]))
+                new OpenLoop(
+                                entrance,
+                                Integer.parseInt(words[1]),
+                                Duration.parse(words[3]),
+                                Duration.parse(words[4]),
+                                OpenLoop.EarlyEnd.valueOf(words[5]))
                         .requests(Integer.parseInt(words[2]))
                         .format();
             case "forward" -> {

@@ -67,7 +67,8 @@ final class LocalLoad {
 
     /** Measures the latency of asynchronous writes. */
     static Sample openLoop(Contender node, Scenario scenario, Duration warmUp, Duration length) throws Exception {
-        Arrivals seen = new OpenLoop(node, scenario.callers(), warmUp, length).asynchronousWrites();
+        Arrivals seen = new OpenLoop(node, scenario.callers(), warmUp, length, OpenLoop.EarlyEnd.OVERLOADED)
+                .asynchronousWrites();
         if (seen.isOverloaded()) {
             throw new IllegalStateException("the system is overloaded");
         }

@@ -6,8 +6,11 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,8 @@ final class OpenLoop {
     private static final double BACKLOG_SECONDS = 0.5;
 
     private static final int BACKLOG_MIN = 1000;
+    private static final int OPEN_SECONDS_MAX = 3;
+    private static final long SECOND_NANOS = 1_000_000_000L;
 
     private final Histogram latencies =
             new ConcurrentHistogram(Duration.ofMinutes(2).toNanos(), 3);
@@ -36,11 +41,28 @@ final class OpenLoop {
     private final long from;
     private final Duration length;
 
+    private final EarlyEnd earlyEnd;
+    private final int[] dueBySecond;
+    private final AtomicIntegerArray slowBySecond;
+    private final AtomicInteger slow = new AtomicInteger();
+
+    /** When a loop ends before its time. */
+    enum EarlyEnd {
+        /** When the system is overloaded, or this node alone has had a hundredth of all nodes' requests too late. */
+        P99_MISSED,
+        OVERLOADED,
+        /** Never. While seconds of calls are open, further ones are left out and count as slow. */
+        NEVER
+    }
+
     private interface Call {
         void start(long planned) throws Exception;
     }
 
-    OpenLoop(Contender node, int perSecond, Duration warmUp, Duration length) {
+    OpenLoop(Contender node, int perSecond, Duration warmUp, Duration length, EarlyEnd earlyEnd) {
+        this.earlyEnd = earlyEnd;
+        this.dueBySecond = new int[(int) Math.ceilDiv(length.toNanos(), SECOND_NANOS)];
+        this.slowBySecond = new AtomicIntegerArray(dueBySecond.length);
         this.node = node;
         this.perSecond = perSecond;
         this.from = System.nanoTime() + warmUp.toNanos();
@@ -83,31 +105,64 @@ final class OpenLoop {
                 long nanos = System.nanoTime() - planned;
                 latencies.recordValue(nanos);
                 TailRecording.onRequest(nanos);
+                if (nanos > Arrivals.SLOW_MILLIS * 1_000_000L) {
+                    countSlow(planned);
+                }
             }
         } else {
             if (failures.sum() == 0) {
                 System.err.println(Instant.now() + " a call failed: " + failure);
             }
             failures.increment();
+            countSlow(planned);
         }
         done.release();
     }
 
+    private void countSlow(long planned) {
+        if (planned - from >= 0) {
+            slowBySecond.incrementAndGet((int) ((planned - from) / SECOND_NANOS));
+            slow.incrementAndGet();
+        }
+    }
+
     private Arrivals run(Call call) throws Exception {
         double backlog = Math.max(BACKLOG_MIN, perSecond * BACKLOG_SECONDS);
+        double slowMax = earlyEnd == EarlyEnd.P99_MISSED
+                ? 0.01 * NodeSetup.NODES * perSecond * length.toMillis() / 1000
+                : Double.MAX_VALUE;
+        boolean leftOut = false;
         boolean abandoned = false;
         int calls = 0;
-        for (long next = System.nanoTime(); next - from < length.toNanos() && !abandoned; calls++) {
+        for (long next = System.nanoTime(); next - from < length.toNanos() && !abandoned; ) {
             while (next - System.nanoTime() > 0) {
                 LockSupport.parkNanos(next - System.nanoTime());
             }
-            call.start(next);
+            if (next - from >= 0) {
+                dueBySecond[(int) ((next - from) / SECOND_NANOS)]++;
+            }
+            int open = calls - done.availablePermits();
+            if (earlyEnd == EarlyEnd.NEVER && open > OPEN_SECONDS_MAX * perSecond) {
+                leftOut = true;
+                countSlow(next);
+            } else {
+                call.start(next);
+                calls++;
+            }
             next += (long) (random.nextExponential() * 1e9 / perSecond);
-            abandoned = calls - done.availablePermits() > backlog || System.nanoTime() - next > BACKLOG_SECONDS * 1e9;
+            boolean behind = open > backlog || System.nanoTime() - next > BACKLOG_SECONDS * 1e9;
+            abandoned = earlyEnd != EarlyEnd.NEVER && (behind || slow.get() > slowMax);
         }
         if (!done.tryAcquire(calls, Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw new IllegalStateException("a call has not ended after " + Contender.TIMEOUT_SECONDS + " s");
         }
-        return new Arrivals(writes.sum(), failures.sum(), abandoned, latencies.copy());
+        return new Arrivals(
+                writes.sum(),
+                failures.sum(),
+                abandoned || leftOut,
+                latencies.copy(),
+                IntStream.range(0, dueBySecond.length)
+                        .mapToObj(i -> new Arrivals.Second(dueBySecond[i], slowBySecond.get(i)))
+                        .toList());
     }
 }

@@ -1,79 +1,101 @@
 package io.muster.bench.compare;
 
-import io.muster.bench.compare.RateComparison.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.ToDoubleFunction;
 
 /** The rates that {@link RateComparison} has found. Ratios are formed within a round, because the machine drifts. */
 final class RateTable {
-    private record Row(int round, Entrant entrant, Load load, int rate) {}
-
-    private final List<Row> rows = new ArrayList<>();
+    private final List<Measurement> rows = new ArrayList<>();
     private final List<Entrant> entrants;
 
     RateTable(List<Entrant> entrants) {
         this.entrants = entrants.stream().sorted().toList();
     }
 
-    void add(int round, Entrant entrant, Load load, int rate) {
-        rows.add(new Row(round, entrant, load, rate));
+    /** Adds the best sample of a search. One that has not passed counts as a rate of 0. */
+    void add(Measurement best) {
+        rows.add(best);
+    }
+
+    private static int rate(Measurement row) {
+        return row.passes() ? row.rate() : 0;
     }
 
     /** Returns the last rate of a system under a load, or {@code fallback} if there is none. */
     int latest(Entrant entrant, Load load, int fallback) {
-        return rows.reversed().stream()
-                .filter(row -> row.entrant == entrant && row.load == load)
-                .mapToInt(Row::rate)
-                .findFirst()
-                .orElse(fallback);
+        List<Measurement> own = of(load, entrant::equals);
+        return own.isEmpty() ? fallback : rate(own.getLast());
     }
 
-    /** Returns a table of the rates, and one of the bean's ratios. */
+    /** Returns a table of the rates, and one of the ratios. */
     String format(List<Load> loads) {
-
-        StringBuilder text = new StringBuilder("| Requests per second |");
-        entrants.forEach(entrant -> text.append(' ').append(entrant.title()).append(" |"));
-        text.append("\n|---|").append("---:|".repeat(entrants.size()));
+        StringBuilder rates = new StringBuilder(
+                "| Load | System | Rounds | Requests a second | p50, ms | CPU time of a request, us |\n");
+        rates.append("|---|---|---:|---:|---:|---:|\n");
+        StringBuilder ratios = new StringBuilder(
+                "| Load | Bean / best peer | Bean / floor | Bean / baseline | Keys / none | Keys / baseline's |\n");
+        ratios.append("|---|---:|---:|---:|---:|---:|\n");
         for (Load load : loads) {
-            text.append("\n| ").append(load.title()).append(" |");
             for (Entrant entrant : entrants) {
-                List<Double> rates =
-                        of(load, entrant::equals).map(row -> (double) row.rate).toList();
-                text.append(' ')
-                        .append(new Results.Series(rates).summary("%,.0f"))
-                        .append(" |");
+                List<Measurement> own = of(load, entrant::equals);
+                List<Measurement> passed =
+                        own.stream().filter(Measurement::passes).toList();
+                if (!entrant.hasKeys() || load.workload == Workload.TYPICAL) {
+                    rates.append(row(
+                            load.title,
+                            entrant.title(),
+                            rounds(own),
+                            summary(own, RateTable::rate, "%,.0f"),
+                            summary(passed, each -> each.seen().millisAt(50), "%.1f"),
+                            summary(passed, Measurement::cpuMicros, "%.0f")));
+                }
             }
+            ratios.append(row(
+                    load.title,
+                    ratio(load, Entrant.BEAN, Entrant::isPeer),
+                    ratio(load, Entrant.BEAN, Entrant.FLOOR::equals),
+                    ratio(load, Entrant.BEAN, Entrant.BASELINE_BEAN::equals),
+                    ratio(load, Entrant.KEYED, Entrant.BEAN::equals),
+                    ratio(load, Entrant.KEYED, Entrant.BASELINE_KEYED::equals)));
         }
-        text.append(
-                "\n\n| Ratio of the bean | to the best peer | to the floor | to the baseline |\n|---|---:|---:|---:|");
-        for (Load load : loads) {
-            text.append("\n| ").append(load.title()).append(" |");
-            for (Predicate<Entrant> others : List.<Predicate<Entrant>>of(
-                    Entrant::isPeer, Entrant.FLOOR::equals, Entrant.BASELINE_BEAN::equals)) {
-                text.append(' ').append(ratios(load, others).asRatio()).append(" |");
-            }
-        }
-        return text.toString();
+        return rates + "\n" + ratios;
     }
 
-    private Results.Series ratios(Load load, Predicate<Entrant> others) {
+    static String row(String... cells) {
+        return "| " + String.join(" | ", cells) + " |\n";
+    }
+
+    /** Returns the number of samples, and that of the cold ones if there are any. */
+    static String rounds(List<Measurement> samples) {
+        long cold = samples.stream().filter(each -> !each.warm()).count();
+        return samples.size() + (cold == 0 ? "" : ", " + cold + " of them cold");
+    }
+
+    static String summary(List<Measurement> samples, ToDoubleFunction<Measurement> value, String format) {
+        return new Results.Series(samples.stream().map(value::applyAsDouble).toList()).summary(format);
+    }
+
+    private String ratio(Load load, Entrant entrant, Predicate<Entrant> others) {
         long expected = entrants.stream().filter(others).count();
         List<Double> ratios = new ArrayList<>();
-        of(load, Entrant.BEAN::equals).forEach(own -> {
-            List<Row> round =
-                    of(load, others).filter(row -> row.round == own.round).toList();
-            int best = round.stream().mapToInt(Row::rate).max().orElse(0);
-            // A round that lacks a system would be compared with a slower one.
+        for (Measurement own : of(load, entrant::equals)) {
+            List<Measurement> round = of(load, others).stream()
+                    .filter(row -> row.round() == own.round() && row.warm())
+                    .toList();
+            int best = round.stream().mapToInt(RateTable::rate).max().orElse(0);
+            // A round in which another system is missing or cold would flatter this one.
             if (best > 0 && round.size() == expected) {
-                ratios.add((double) own.rate / best);
+                ratios.add((double) rate(own) / best);
             }
-        });
-        return new Results.Series(ratios);
+        }
+        return new Results.Series(ratios).asRatio();
     }
 
-    private Stream<Row> of(Load load, Predicate<Entrant> systems) {
-        return rows.stream().filter(row -> row.round > 0 && row.load == load && systems.test(row.entrant));
+    private List<Measurement> of(Load load, Predicate<Entrant> systems) {
+        return rows.stream()
+                .filter(row -> row.load() == load && systems.test(row.entrant()))
+                .toList();
     }
 }

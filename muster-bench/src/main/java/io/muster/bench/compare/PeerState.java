@@ -1,0 +1,78 @@
+package io.muster.bench.compare;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** The replicated state of a peer. Any thread may call {@link #count}, and only the applying one the other methods. */
+final class PeerState {
+    private static final boolean TYPICAL = Workload.CURRENT == Workload.TYPICAL;
+
+    private final AtomicLong count = new AtomicLong();
+    private final Map<Integer, String> rows = Workload.rows();
+    private final Map<Integer, Account> accounts = Workload.accounts();
+
+    /** A copy of the state, which another thread may write. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Copy(long count, int[] keys, String[] texts, long[] balances) {
+        void write(DataOutput out) throws IOException {
+            out.writeLong(count);
+            out.writeInt(keys.length);
+            for (int i = 0; i < keys.length; i++) {
+                out.writeInt(keys[i]);
+                out.writeUTF(texts[i]);
+                if (TYPICAL) {
+                    out.writeLong(balances[i]);
+                }
+            }
+        }
+    }
+
+    long count() {
+        return count.get();
+    }
+
+    /** Applies a write. Returns its result, or null if that is the count. */
+    @Nullable
+    Payment apply(ByteBuffer command) {
+        count.incrementAndGet();
+        if (!TYPICAL) {
+            return null;
+        }
+        Payment payment = Payments.decode(command.duplicate());
+        return Objects.requireNonNull(accounts.get(payment.account())).book(payment);
+    }
+
+    Copy copy() {
+        int size = rows.size() + accounts.size();
+        Copy copy = new Copy(count(), new int[size], new String[size], new long[accounts.size()]);
+        int next = 0;
+        for (Map.Entry<Integer, Account> account : accounts.entrySet()) {
+            copy.keys[next] = account.getKey();
+            copy.balances[next] = account.getValue().balance;
+            copy.texts[next++] = account.getValue().owner;
+        }
+        for (Map.Entry<Integer, String> row : rows.entrySet()) {
+            copy.keys[next] = row.getKey();
+            copy.texts[next++] = row.getValue();
+        }
+        return copy;
+    }
+
+    /** Restores a copy. Every copy has the same keys. */
+    void read(DataInput in) throws IOException {
+        count.set(in.readLong());
+        for (int left = in.readInt(); left > 0; left--) {
+            if (TYPICAL) {
+                accounts.put(in.readInt(), Account.of(in.readUTF(), in.readLong()));
+            } else {
+                rows.put(in.readInt(), in.readUTF());
+            }
+        }
+    }
+}
