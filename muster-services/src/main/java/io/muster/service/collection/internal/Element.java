@@ -163,7 +163,7 @@ final class Element<T> {
         return decodeWith(() -> codec.decodeStored(bytes.array()));
     }
 
-    /** Decodes a value that has left the collection, even if its containers lose elements. */
+    /** Decodes a value that is offered only once, as to a watcher, even if its containers lose elements. */
     T decodeRemoved(Bytes bytes) {
         return decodeWith(() -> codec.decodeRemoved(bytes.array()));
     }

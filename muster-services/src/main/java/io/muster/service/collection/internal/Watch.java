@@ -158,7 +158,8 @@ final class Watch<K, V> implements Subscriber {
         if (content != null) {
             covered = content.number();
             Map<K, V> decoded = new LinkedHashMap<>();
-            content.entries().forEach(entry -> decoded.put(keys.apply(entry.key()), values.decode(entry.value())));
+            content.entries()
+                    .forEach(entry -> decoded.put(keys.apply(entry.key()), values.decodeRemoved(entry.value())));
             watcher.accept(new Change.Reset<>(Collections.unmodifiableMap(decoded), covered));
         }
     }
@@ -193,7 +194,7 @@ final class Watch<K, V> implements Subscriber {
 
     private void report(DataTable.Changed change) {
         K key = keys.apply(change.key());
-        V value = values.decode(change.value());
+        V value = values.decodeRemoved(change.value());
         watcher.accept(
                 change.removed()
                         ? new Change.Removed<>(key, value, change.expired(), change.version())

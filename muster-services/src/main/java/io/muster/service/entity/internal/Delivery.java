@@ -237,6 +237,10 @@ final class Delivery implements Activation.Job {
             // calls.
             return new InboxCommand.Failed(message.id(), "cancelled", 0);
         }
+        Throwable refusal = lastTurn == null ? null : lastTurn.refusedState();
+        if (refusal != null) {
+            return failed(refusal);
+        }
         return method.declares(thrown)
                 ? withNested(
                         new InboxCommand.Done(

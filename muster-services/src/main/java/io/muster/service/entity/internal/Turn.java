@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.ShardGroupResolver;
@@ -53,6 +54,7 @@ final class Turn {
     private Activation.@Nullable Waiting timedOut;
     private boolean endedCycle;
     private @Nullable Unreadable unreadable;
+    private @Nullable MalformedValueException refusedState;
     private BooleanSupplier callerGone = () -> false;
 
     /** The result of user code, or what it has thrown. */
@@ -232,7 +234,18 @@ final class Turn {
                     .<@Nullable Object>read(() -> codec.decodeStored(bytes.array())));
         } catch (Unreadable newer) {
             throw held(newer);
+        } catch (MalformedValueException refusal) {
+            // Throws if the state is of another type, which the code may try next. Otherwise it loses elements.
+            var unused = codec.decode(bytes.array());
+            refusedState = refusal;
+            throw refusal;
         }
+    }
+
+    /** Returns the refusal of a state that would lose elements, or null. It fails the turn even if it is caught. */
+    @Nullable
+    MalformedValueException refusedState() {
+        return refusedState;
     }
 
     private Unreadable held(Unreadable reason) {
@@ -324,6 +337,9 @@ final class Turn {
         if (unreadable != null) {
             // The entity's code has caught this exception, and may have saved a state that ignores the stored one.
             throw unreadable;
+        }
+        if (refusedState != null) {
+            throw refusedState;
         }
         Inboxes.Message stored = Objects.requireNonNull(message);
         return new InboxCommand.Done(

@@ -285,7 +285,13 @@ final class RunContext implements WorkflowContext {
     }
 
     private @Nullable Object resultOf(String what, TypeCodec<Object> codec, Steps.Result result) {
-        return this.<@Nullable Object>whole(() -> catalog.payloads().decodeWhole(what, codec, result.value()));
+        try {
+            return this.<@Nullable Object>whole(() -> catalog.payloads().decodeWhole(what, codec, result.value()));
+        } catch (ServiceException refusal) {
+            // Throws if the value does not fit at all. Otherwise it loses elements, which must not pass for a failure.
+            var unused = Payloads.decode(what, codec, result.value());
+            throw engine(() -> steps.stall("a build that keeps all elements (" + refusal.getMessage() + ")"));
+        }
     }
 
     /** Throws a checked exception through frames that cannot declare it. The activity's method does declare it. */

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterConfig;
+import io.muster.ServiceException;
 import io.muster.codec.Codecs;
+import io.muster.codes.ServiceCodes;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
@@ -14,6 +16,9 @@ import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.job.JobOptions;
 import io.muster.service.workflow.StartOptions;
+import io.muster.service.workflow.WorkflowCode;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +63,31 @@ class LostElementsTest {
         int touch();
     }
 
+    public interface Careless {
+        @Rpc(persisted = true)
+        int touch() throws Exception;
+    }
+
+    public record Filling() implements WorkflowCode<String, Basket> {
+        @Override
+        public Basket run(String input, WorkflowContext wf) {
+            Basket basket = basket();
+            IGNORES_CASE.set(true);
+            return basket;
+        }
+    }
+
+    public record Catching() implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            try {
+                return "got " + wf.child(Filling.class, input).join().counts().size();
+            } catch (Exception e) {
+                return "caught";
+            }
+        }
+    }
+
     public class Shipping {
         public void ship(Basket basket) {
             shipped.add(basket.counts().size());
@@ -74,6 +104,15 @@ class LostElementsTest {
         return basket.counts().size();
     }
 
+    private static int touchOrReset(EntityContext context) {
+        try {
+            return touch(context);
+        } catch (RuntimeException e) {
+            context.save(new Basket(Map.of()));
+            return 0;
+        }
+    }
+
     @BeforeEach
     void start() {
         IGNORES_CASE.set(false);
@@ -85,6 +124,13 @@ class LostElementsTest {
                             .register(EntityType.<Cart>builder("cart", Cart.class, self -> () -> touch(self))
                                     .maxDeliveries(1)
                                     .build());
+                    on.entities()
+                            .register(EntityType.<Careless>builder(
+                                            "careless", Careless.class, self -> () -> touchOrReset(self))
+                                    .maxDeliveries(1)
+                                    .build());
+                    on.workflowRegistry().register(Filling.class, WorkflowOptions.named("filling"), Filling::new);
+                    on.workflowRegistry().register(Catching.class, WorkflowOptions.named("catching"), Catching::new);
                     on.jobs().register(new Shipping(), "ship", JobOptions.DEFAULT.withName("ship"));
                 },
                 Service.COLLECTIONS,
@@ -112,6 +158,39 @@ class LostElementsTest {
         assertRefused("Basket", cart::touch);
         IGNORES_CASE.set(false);
         assertEquals(2, cart.touch());
+    }
+
+    @Test
+    void anEntityCannotCatchOrDeclareTheRefusal() throws Exception {
+        Careless cart = node.entities().of(Careless.class).get("c");
+        cart.touch();
+        IGNORES_CASE.set(true);
+        assertEquals(
+                ServiceCodes.DEAD_LETTER,
+                assertThrows(ServiceException.class, cart::touch).code());
+        IGNORES_CASE.set(false);
+        assertEquals(2, cart.touch());
+    }
+
+    @Test
+    void aWorkflowCannotCatchTheRefusal() {
+        var run = node.workflows().start(Catching.class, "k", "");
+        cluster.sim().runFor(Duration.ofSeconds(5));
+        String status = run.describe().toString();
+        assertTrue(status.contains("muster.codec.accept-loss=Basket"), status);
+    }
+
+    @Test
+    void aWatcherMissesNoChange() {
+        var map = node.collections().map("m", String.class, Basket.class);
+        map.put("k", basket());
+        IGNORES_CASE.set(true);
+        List<Object> seen = new ArrayList<>();
+        map.watch(seen::add);
+        cluster.sim().runFor(Duration.ofSeconds(1));
+        map.remove("k");
+        cluster.sim().runFor(Duration.ofSeconds(1));
+        assertEquals(2, seen.size(), seen::toString);
     }
 
     @Test
