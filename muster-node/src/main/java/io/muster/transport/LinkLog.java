@@ -37,14 +37,17 @@ final class LinkLog {
     }
 
     /**
-     * Logs that a connection has ended or could not be established. Nodes do not start at the same moment, so an
-     * unreachable peer is routine for the first 30 seconds.
+     * Logs that a connection has ended or could not be established. Nodes do not start at the same moment, and are
+     * slow at first. So a peer that does not answer is routine for the first 30 seconds.
      */
     void ended(String who, DisconnectReason reason, String text, long now) {
         if (firstEndedAt == null) {
             firstEndedAt = now;
         }
-        boolean early = reason == DisconnectReason.UNREACHABLE && now - firstEndedAt < PAUSE_NANOS;
+        boolean unanswered = reason == DisconnectReason.UNREACHABLE
+                || reason == DisconnectReason.CONNECT_TIMEOUT
+                || reason == DisconnectReason.HANDSHAKE_TIMEOUT;
+        boolean early = unanswered && now - firstEndedAt < PAUSE_NANOS;
         write(
                 early ? Level.DEBUG : level(reason),
                 reason.label(),
