@@ -46,6 +46,7 @@ final class ControlCheck {
                 .filter(id -> !id.equals(leader) && cluster.replicas().contains(id))
                 // A node does not know that it is on standby until it has applied the log.
                 .filter(id -> cluster.ledger(id).build() == run.monitor.activeBuild())
+                .filter(id -> !needsDisputedSnapshot(id, leader))
                 .toList();
         String absent = cluster.absent();
         if (followers.isEmpty() || !members.stream().allMatch(Member::voter)) {
@@ -64,6 +65,12 @@ final class ControlCheck {
             change("transfer to " + other, admin -> admin.transfer(Cluster.GROUP, other, Operator.TIMEOUT));
         }
         return true;
+    }
+
+    /** Such a member cannot get the log, so a serving group would not let it vote or lead either. */
+    private boolean needsDisputedSnapshot(String id, String leader) {
+        return cluster.status(id).lastIndex() < cluster.status(leader).snapshotIndex()
+                && run.monitor.advice().getOrDefault(leader, "").contains(Monitor.DIFFERENCE);
     }
 
     void check() {

@@ -1,6 +1,9 @@
 package io.muster.testing.combined;
 
+import io.muster.ClusterStatus;
+import io.muster.Member;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,8 +11,8 @@ import java.util.regex.Pattern;
 /**
  * Changes the states of replicas outside a write, and is the oracle of the rule that a disputed state is never copied.
  *
- * <p>A drift may spread before its node has noticed it, after the process that noticed it has ended, and by the choice
- * of the operator. From then on it is a state like any other.
+ * <p>A drift may spread before its node has noticed it, after the process that noticed it has ended, from the only
+ * voter, and by the choice of the operator. From then on it is a state like any other.
  */
 final class Drifts {
     /** The time that a node gets to act on a difference that it has reported. */
@@ -20,10 +23,12 @@ final class Drifts {
     private static final class Drift {
         private final String node;
         private final long afterIndex;
+        private final boolean ofOnlyVoter;
         private Ledger noticedBy;
         private long noticedAt;
 
-        Drift(String node, long afterIndex) {
+        Drift(String node, long afterIndex, boolean ofOnlyVoter) {
+            this.ofOnlyVoter = ofOnlyVoter;
             this.afterIndex = afterIndex;
             this.node = node;
         }
@@ -39,8 +44,10 @@ final class Drifts {
         this.timeline = timeline;
     }
 
-    void inject(Ledger replica, long applied) {
-        confined.put(++count, new Drift(replica.node(), applied));
+    void inject(Ledger replica, ClusterStatus status) {
+        List<String> voters =
+                status.members().stream().filter(Member::voter).map(Member::id).toList();
+        confined.put(++count, new Drift(replica.node(), status.appliedIndex(), voters.equals(List.of(replica.node()))));
         replica.drift(count);
         timeline.note("plan", replica.node() + " gets drift " + count);
     }
@@ -66,6 +73,11 @@ final class Drifts {
             drift.noticedBy = replica;
             drift.noticedAt = timeline.now();
         }
+    }
+
+    /** Records a learner's line that it yields. The only voter is a majority, and has answered all callers. */
+    void onOutvoted(String line) {
+        confined.values().removeIf(drift -> drift.ofOnlyVoter && line.endsWith("[" + drift.node + "]"));
     }
 
     private Drift ownDrift(Ledger replica) {

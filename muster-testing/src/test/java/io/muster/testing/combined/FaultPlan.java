@@ -379,8 +379,7 @@ final class FaultPlan {
     /** Gives each of some replicas a state of its own. */
     void drift(List<String> replicas) {
         drifted = true;
-        replicas.forEach(
-                id -> run.drifts.inject(cluster.ledger(id), cluster.status(id).appliedIndex()));
+        replicas.forEach(id -> run.drifts.inject(cluster.ledger(id), cluster.status(id)));
         run.coverage.observe(Mechanism.DRIFT);
     }
 

@@ -57,6 +57,8 @@ final class Monitor {
             run.moments.reach(Moment.FETCH, who);
         } else if (line.contains("has diverged from")) {
             run.coverage.count(REPORTS);
+        } else if (line.contains("until it has reinstalled the state of the majority")) {
+            run.drifts.onOutvoted(line);
         } else if (line.contains("MUSTER-0658")) {
             run.coverage.observe(Mechanism.DELAYED_STOP);
         }

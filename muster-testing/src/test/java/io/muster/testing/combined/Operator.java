@@ -43,7 +43,8 @@ final class Operator {
         REMOVE_CAUSE("with the cause removed"),
         ADOPT("muster adopt"),
         PREVIOUS_BUILD("Start the previous build on one node"),
-        MISSING_MEMBERS("Start the missing members", "reaches no node of the active release");
+        MISSING_MEMBERS("Start the missing members", "reaches no node of the active release"),
+        CORRECTED_BUILD("cannot take the state");
 
         @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
         private final List<String> phrases;
@@ -152,6 +153,7 @@ final class Operator {
             case MISSING_MEMBERS -> cluster.absent() != null && !run.plan.isLostForGood();
             case PREVIOUS_BUILD -> run.rollout.pinned() == null;
             case VOID -> !text.contains("It is voided unless");
+            case CORRECTED_BUILD -> run.rollout.isHeldByBrokenMajority();
             case REMOVE_CAUSE, ADOPT -> true;
         };
     }
@@ -163,7 +165,7 @@ final class Operator {
                         && run.writeFaults.returnedAt(index(request)).isEmpty();
             case ADOPT -> !run.plan.hasDrifted() || (chosen == null && isStateKnown(request.node));
             case PREVIOUS_BUILD -> run.plan.isOrderly();
-            case REMOVE_CAUSE, MISSING_MEMBERS -> false;
+            case REMOVE_CAUSE, MISSING_MEMBERS, CORRECTED_BUILD -> false;
         };
     }
 
@@ -208,6 +210,8 @@ final class Operator {
             adopt(request);
         } else if (request.remedy == Remedy.PREVIOUS_BUILD) {
             startPreviousBuild(request);
+        } else if (request.remedy == Remedy.CORRECTED_BUILD) {
+            run.rollout.begin(run.rollout.target(), false);
         } else if (request.remedy == Remedy.VOID) {
             endWait(request);
         } else {

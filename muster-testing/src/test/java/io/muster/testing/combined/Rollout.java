@@ -107,6 +107,16 @@ final class Rollout {
         });
     }
 
+    /** Returns whether the active build runs nowhere, and most members still wait for their broken build to go. */
+    boolean isHeldByBrokenMajority() {
+        List<String> running = members.stream().filter(cluster::isUp).toList();
+        long broken = running.stream()
+                .filter(id -> isOutdated(id) && cluster.ledger(id).build() == Build.BROKEN)
+                .count();
+        return 2 * broken > members.size()
+                && running.stream().noneMatch(id -> cluster.ledger(id).build() == run.monitor.activeBuild());
+    }
+
     boolean isRestarting() {
         return restarting > 0;
     }
