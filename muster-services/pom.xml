@@ -117,4 +117,13 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>deep</id>
+      <properties>
+        <!-- The mixed run takes about 19 minutes on two shared cores. -->
+        <surefire.timeout>2700</surefire.timeout>
+      </properties>
+    </profile>
+  </profiles>
 </project>
