@@ -5,7 +5,7 @@ import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.query.ServiceQuery;
+import io.muster.service.internal.ServiceQuery;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

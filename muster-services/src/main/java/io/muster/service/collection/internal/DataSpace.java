@@ -6,8 +6,8 @@ import io.muster.OverloadedException;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
+import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.Waits;
-import io.muster.service.internal.query.ServiceQuery;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -2,7 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.StoredMessage;
-import io.muster.service.internal.masking.Secrets;
+import io.muster.service.internal.Secrets;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

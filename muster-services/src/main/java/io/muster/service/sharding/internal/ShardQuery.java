@@ -1,6 +1,6 @@
 package io.muster.service.sharding.internal;
 
-import io.muster.service.internal.query.GroupQuery;
+import io.muster.service.internal.GroupQuery;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

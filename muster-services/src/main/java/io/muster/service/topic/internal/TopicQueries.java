@@ -2,7 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.Consistency;
 import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.query.ServiceQuery;
+import io.muster.service.internal.ServiceQuery;
 import io.muster.service.topic.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.masking.Secrets;
+import io.muster.service.internal.Secrets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

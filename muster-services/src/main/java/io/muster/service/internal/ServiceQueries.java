@@ -1,14 +1,10 @@
-package io.muster.service.internal.query;
+package io.muster.service.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.ReadTimeoutException;
 import io.muster.Requests;
-import io.muster.service.internal.Driver;
-import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.Waits;
-import io.muster.service.internal.Wakeup;
-import io.muster.service.internal.query.GroupQueries.Address;
+import io.muster.service.internal.GroupQueries.Address;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

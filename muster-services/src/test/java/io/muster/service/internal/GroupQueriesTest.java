@@ -1,4 +1,4 @@
-package io.muster.service.internal.query;
+package io.muster.service.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,7 +1,6 @@
-package io.muster.service.internal.query;
+package io.muster.service.internal;
 
 import io.muster.codec.TypeCodec;
-import io.muster.service.internal.ServiceCodecs;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

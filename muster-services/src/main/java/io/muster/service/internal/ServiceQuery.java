@@ -1,11 +1,7 @@
-package io.muster.service.internal.query;
+package io.muster.service.internal;
 
 import io.muster.Consistency;
 import io.muster.ReadTimeoutException;
-import io.muster.service.internal.Blocking;
-import io.muster.service.internal.ServiceGroup;
-import io.muster.service.internal.Wakeup;
-import io.muster.service.internal.WorkflowThread;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

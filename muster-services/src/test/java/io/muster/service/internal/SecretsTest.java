@@ -1,8 +1,7 @@
-package io.muster.service.internal.masking;
+package io.muster.service.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.service.internal.Names;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

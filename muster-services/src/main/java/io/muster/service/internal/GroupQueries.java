@@ -1,4 +1,4 @@
-package io.muster.service.internal.query;
+package io.muster.service.internal;
 
 import io.muster.CallInterruptedException;
 import io.muster.ClusterStatus;
@@ -11,10 +11,6 @@ import io.muster.NotReadyException;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.codec.TypeCodec;
-import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Driver;
-import io.muster.service.internal.ServiceCodecs;
-import io.muster.service.internal.Waits;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;

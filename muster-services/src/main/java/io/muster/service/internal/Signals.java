@@ -1,6 +1,5 @@
-package io.muster.service.internal.query;
+package io.muster.service.internal;
 
-import io.muster.service.internal.Wakeup;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,5 @@
-package io.muster.service.internal.masking;
+package io.muster.service.internal;
 
-import io.muster.service.internal.Names;
 import java.util.BitSet;
 import java.util.List;
 
