@@ -2,7 +2,7 @@
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
 <!--
-  Mechanical limits only: sizes, import directions, retired words and the presence of Javadoc. The formatter decides the layout.
+  Mechanical limits only: sizes, import directions and the presence of Javadoc. The formatter decides the layout.
   Change a wrong limit here instead of working around it.
 -->
 <module name="Checker">
@@ -22,19 +22,8 @@
     <property name="max" value="120"/>
     <property name="ignorePattern" value="^(package|import) |https?://"/>
   </module>
-  <module name="RegexpSingleline">
-    <property name="format" value="\b(whoever|somebody|everybody|astray|heirs?|mend(s|ed)?)\b"/>
-    <property name="ignoreCase" value="true"/>
-    <property name="message"
-              value="Retired word. Name the actor, or write quarantined, transfer target, fix or repair."/>
-  </module>
 
   <module name="TreeWalker">
-    <module name="IllegalTokenText">
-      <property name="tokens" value="IDENT"/>
-      <property name="format" value="^(passport|bell|door|courier|diary|life|lives|wish|born|brought|nobody|whoever)$"/>
-      <property name="message" value="Retired name. Use one that states the job, such as signal or incarnation."/>
-    </module>
     <module name="MethodLength">
       <property name="max" value="60"/>
     </module>

@@ -293,7 +293,7 @@
     <allow pkg="io.muster.spi"/>
   </subpackage>
 
-  <!-- The services see the API, the ports and the codec of the node. ArchitectureTest forbids cycles among them. -->
+  <!-- The services see the API, the ports and the codec of the node. PackageCirclesTest forbids cycles among them. -->
   <subpackage name="service">
     <allow pkg="io.muster.auth"/>
     <allow pkg="io.muster" exact-match="true"/>

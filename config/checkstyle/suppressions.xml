@@ -5,14 +5,13 @@
 <suppressions>
   <!-- The name of a test is its documentation. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]src[\\/]test[\\/]"/>
-  <!-- These members are public only so that other internal packages can reach them. -->
-  <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](node|cdi[\\/]extension)[\\/]"/>
+  <!-- Only the API needs Javadoc on each method. These packages have no type of config/api/released.txt. -->
+  <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](apply|auth|bench|bytecode|cli|codec|codes|config|discovery|duty|example|inspect|json|node|platform|release|serializer|status|tls|wire)[\\/]"/>
+  <suppress checks="MissingJavadocMethod" files="[\\/]io[\\/]muster[\\/](cdi[\\/](extension|guard|health|metrics|result|service)|service[\\/](\w+[\\/])?internal|testing[\\/](checker|files|host|nemesis))[\\/]"/>
   <!-- Its builder is released as a nested class, so it cannot move to a file of its own. -->
   <suppress checks="FileLength" files="[\\/]MusterNode\.java$"/>
   <!-- A released record keeps its earlier constructor. -->
   <suppress checks="ParameterNumber" files="[\\/]muster[\\/]Member\.java$"/>
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
-  <!-- Sample applications may have real doors and couriers. -->
-  <suppress checks="IllegalTokenText" files="[\\/]muster-((cdi|services)[\\/]src[\\/]test|runtimes|helidon-example)[\\/]"/>
 </suppressions>

@@ -5,7 +5,6 @@ import static com.tngtech.archunit.lang.SimpleConditionEvent.violated;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -23,8 +22,6 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.ServiceException;
@@ -111,10 +108,6 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.h2..");
-
-    @ArchTest
-    static final ArchRule packagesHaveNoCycles =
-            slices().assignedFrom(new PackageSlices()).should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule namesSayWhatAThingIs = noClasses()
@@ -267,19 +260,6 @@ class ArchitectureTest {
                     .filter(Files::isDirectory)
                     .sorted()
                     .toList();
-        }
-    }
-
-    /** One slice per package, but the API and its ports are one layer: each may name the others. */
-    private static final class PackageSlices implements SliceAssignment {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return isApi(type) ? SliceIdentifier.of("io.muster") : SliceIdentifier.of(type.getPackageName());
-        }
-
-        @Override
-        public String getDescription() {
-            return "packages";
         }
     }
 }

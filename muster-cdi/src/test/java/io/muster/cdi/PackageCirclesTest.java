@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Finds packages that depend on each other, in the main sources of all modules. {@link ArchitectureTest} sees only the
- * modules on its class path, and no constant that the compiler has inlined.
+ * Finds packages that depend on each other, in the main sources of all modules. Class files would hide the constants
+ * that the compiler has inlined.
  */
 @Tag("slow")
 class PackageCirclesTest {
