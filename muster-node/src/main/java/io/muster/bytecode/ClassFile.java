@@ -3,6 +3,7 @@ package io.muster.bytecode;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.lang.invoke.MethodHandleInfo;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,20 +35,25 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class ClassFile {
-    public static final int GETSTATIC = 178;
-    public static final int PUTSTATIC = 179;
-    public static final int GETFIELD = 180;
-    public static final int PUTFIELD = 181;
-    public static final int INVOKESTATIC = 184;
-    public static final int INVOKEDYNAMIC = 186;
-    public static final int NEW = 187;
 
-    // The tags of constants.
+    // The tags of constants (JVMS 4.4).
+    static final int UTF8 = 1;
+    static final int INTEGER = 3;
+    static final int FLOAT = 4;
+    static final int LONG = 5;
+    static final int DOUBLE = 6;
     static final int CLASS = 7;
     static final int STRING = 8;
+    static final int FIELD_REF = 9;
+    static final int METHOD_REF = 10;
+    static final int INTERFACE_METHOD_REF = 11;
+    static final int NAME_AND_TYPE = 12;
     static final int METHOD_HANDLE = 15;
     static final int METHOD_TYPE = 16;
-    static final int UTF8 = 1;
+    static final int DYNAMIC = 17;
+    static final int CALL_SITE = 18;
+    static final int MODULE = 19;
+    static final int PACKAGE = 20;
 
     private static final int MAGIC = 0xCAFEBABE;
     private static final Pattern TYPE_IN_DESCRIPTOR = Pattern.compile("L([\\w/$]+/[\\w$]+|[A-Z][\\w$]*)[;<]");
@@ -89,12 +95,14 @@ public final class ClassFile {
 
         /** Returns whether this is a call, or a reference to a method. */
         public boolean isCall() {
-            return opcode != PUTFIELD && opcode != NEW;
+            return opcode != Opcodes.PUTFIELD && opcode != Opcodes.NEW;
         }
 
         /** Whether the class of the receiver decides which method runs. */
         public boolean isVirtual() {
-            return opcode == 182 || opcode == 185 || opcode == INVOKEDYNAMIC;
+            return opcode == Opcodes.INVOKEVIRTUAL
+                    || opcode == Opcodes.INVOKEINTERFACE
+                    || opcode == Opcodes.INVOKEDYNAMIC;
         }
     }
 
@@ -369,7 +377,7 @@ public final class ClassFile {
     Use reference(int opcode, int constant) {
         int at = constants[constant];
         int nameAndType = constants[in.getChar(at + 2)];
-        String owner = tag(constant) == 18 ? "" : text(in.getChar(at));
+        String owner = tag(constant) == CALL_SITE ? "" : text(in.getChar(at));
         return new Use(opcode, owner, texts[in.getChar(nameAndType)], texts[in.getChar(nameAndType + 2)]);
     }
 
@@ -386,8 +394,8 @@ public final class ClassFile {
     /** Returns the method behind a method handle; null if the constant is something else. */
     @Nullable
     Use handle(int opcode, int constant) {
-        // Kinds below 5 are fields.
-        return tag(constant) == METHOD_HANDLE && handleKind(constant) >= 5
+        // The lower kinds are fields.
+        return tag(constant) == METHOD_HANDLE && handleKind(constant) >= MethodHandleInfo.REF_invokeVirtual
                 ? reference(opcode, in.getChar(constants[constant] + 1))
                 : null;
     }
@@ -410,12 +418,13 @@ public final class ClassFile {
                             .readUTF();
                     skip(u2());
                 }
-                case 3, 4, 9, 10, 11, 12, 17, 18 -> skip(4);
-                case 5, 6 -> {
+                case INTEGER, FLOAT, FIELD_REF, METHOD_REF, INTERFACE_METHOD_REF, NAME_AND_TYPE, DYNAMIC, CALL_SITE ->
+                    skip(4);
+                case LONG, DOUBLE -> {
                     skip(8);
                     i++;
                 }
-                case CLASS, STRING, METHOD_TYPE, 19, 20 -> skip(2);
+                case CLASS, STRING, METHOD_TYPE, MODULE, PACKAGE -> skip(2);
                 case METHOD_HANDLE -> skip(3);
                 default -> throw new IOException("unknown constant " + tag);
             }

@@ -91,7 +91,7 @@ final class ClosedCode {
         List<Instruction> code = initializer.bodies.getFirst().instructions();
         for (int i = 1; i < code.size(); i++) {
             Use store = code.get(i).use();
-            if (code.get(i).opcode() == ClassFile.PUTSTATIC
+            if (code.get(i).opcode() == Opcodes.PUTSTATIC
                     && store != null
                     && store.name().equals(field.getName())) {
                 Use call = isJoin(code, i) ? null : code.get(i - 1).use();

@@ -5,6 +5,7 @@ import io.muster.bytecode.MethodBody.Constant;
 import io.muster.bytecode.MethodBody.Handler;
 import io.muster.bytecode.MethodBody.Instruction;
 import java.io.IOException;
+import java.lang.invoke.MethodHandleInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +15,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the instructions of one method. The numbers are the opcodes of JVMS 6.5. */
+/** Decodes the instructions of one method. */
 final class CodeDecoder {
     private final ClassFile file;
     private final ByteBuffer in;
@@ -66,17 +67,27 @@ final class CodeDecoder {
         int opcode = in.get(at) & 0xff;
         int padded = at + 4 - ((at - code.start()) & 3);
         return switch (opcode) {
-            case 167 -> IntStream.of(at + in.getShort(at + 1));
-            case 200 -> IntStream.of(at + in.getInt(at + 1));
-            case 170, 171 ->
+            case Opcodes.GOTO -> IntStream.of(at + in.getShort(at + 1));
+            case Opcodes.GOTO_W -> IntStream.of(at + in.getInt(at + 1));
+            case Opcodes.TABLESWITCH, Opcodes.LOOKUPSWITCH ->
                 IntStream.concat(
                                 IntStream.of(padded),
                                 IntStream.iterate(
-                                        padded + 12, entry -> entry < next, entry -> entry + (opcode == 170 ? 4 : 8)))
+                                        padded + 12,
+                                        entry -> entry < next,
+                                        entry -> entry + (opcode == Opcodes.TABLESWITCH ? 4 : 8)))
                         .map(entry -> at + in.getInt(entry));
-            case 172, 173, 174, 175, 176, 177, 191 -> IntStream.empty();
+            case Opcodes.IRETURN,
+                    Opcodes.LRETURN,
+                    Opcodes.FRETURN,
+                    Opcodes.DRETURN,
+                    Opcodes.ARETURN,
+                    Opcodes.RETURN,
+                    Opcodes.ATHROW -> IntStream.empty();
             default ->
-                (opcode >= 153 && opcode <= 166) || opcode == 198 || opcode == 199
+                (opcode >= Opcodes.IFEQ && opcode <= Opcodes.IF_ACMPNE)
+                                || opcode == Opcodes.IFNULL
+                                || opcode == Opcodes.IFNONNULL
                         ? IntStream.of(next, at + in.getShort(at + 1))
                         : IntStream.of(next);
         };
@@ -84,29 +95,29 @@ final class CodeDecoder {
 
     private Instruction instruction(int at, List<Integer> successors) {
         int opcode = in.get(at) & 0xff;
-        int operand = in.get(at + (opcode == 197 ? 3 : 1)) & 0xff;
+        int operand = in.get(at + (opcode == Opcodes.MULTIANEWARRAY ? 3 : 1)) & 0xff;
         Use use = null;
         Use lambda = null;
         Constant constant = null;
-        if (opcode == 196) {
+        if (opcode == Opcodes.WIDE) {
             opcode = operand;
             operand = in.getChar(at + 2);
-        } else if (opcode == 18 || opcode == 19) {
-            constant = constant(opcode == 18 ? operand : in.getChar(at + 1));
-        } else if (opcode >= 26 && opcode <= 45) {
-            operand = (opcode - 26) % 4;
-            opcode = 21 + (opcode - 26) / 4;
-        } else if (opcode >= 59 && opcode <= 78) {
-            operand = (opcode - 59) % 4;
-            opcode = 54 + (opcode - 59) / 4;
-        } else if (opcode == ClassFile.INVOKEDYNAMIC) {
+        } else if (opcode == Opcodes.LDC || opcode == Opcodes.LDC_W) {
+            constant = constant(opcode == Opcodes.LDC ? operand : in.getChar(at + 1));
+        } else if (opcode >= Opcodes.ILOAD_0 && opcode <= Opcodes.ALOAD_3) {
+            operand = (opcode - Opcodes.ILOAD_0) % 4;
+            opcode = Opcodes.ILOAD + (opcode - Opcodes.ILOAD_0) / 4;
+        } else if (opcode >= Opcodes.ISTORE_0 && opcode <= Opcodes.ASTORE_3) {
+            operand = (opcode - Opcodes.ISTORE_0) % 4;
+            opcode = Opcodes.ISTORE + (opcode - Opcodes.ISTORE_0) / 4;
+        } else if (opcode == Opcodes.INVOKEDYNAMIC) {
             use = file.reference(opcode, in.getChar(at + 1));
             lambda = callSite(file.bootstrapArguments(in.getChar(at + 1)));
-        } else if (opcode >= ClassFile.GETSTATIC && opcode <= ClassFile.NEW) {
-            use = opcode == ClassFile.NEW
+        } else if (opcode >= Opcodes.GETSTATIC && opcode <= Opcodes.NEW) {
+            use = opcode == Opcodes.NEW
                     ? new Use(opcode, file.text(in.getChar(at + 1)), "", "")
                     : file.reference(opcode, in.getChar(at + 1));
-            if (opcode >= ClassFile.PUTFIELD) {
+            if (opcode >= Opcodes.PUTFIELD) {
                 uses.add(use);
             }
         }
@@ -126,7 +137,7 @@ final class CodeDecoder {
     /** Records the methods that a call site refers to, and returns its target if it creates a lambda. */
     private @Nullable Use callSite(int[] arguments) {
         IntStream.of(arguments)
-                .mapToObj(argument -> file.handle(ClassFile.INVOKEDYNAMIC, argument))
+                .mapToObj(argument -> file.handle(Opcodes.INVOKEDYNAMIC, argument))
                 .filter(Objects::nonNull)
                 .forEach(uses::add);
         // The arguments of LambdaMetafactory start with a method type and the handle of the target.
@@ -135,10 +146,10 @@ final class CodeDecoder {
         }
         int opcode =
                 switch (file.handleKind(arguments[1])) {
-                    case 6 -> ClassFile.INVOKESTATIC;
-                    case 7 -> 183;
-                    case 8 -> ClassFile.NEW;
-                    default -> 182;
+                    case MethodHandleInfo.REF_invokeStatic -> Opcodes.INVOKESTATIC;
+                    case MethodHandleInfo.REF_invokeSpecial -> Opcodes.INVOKESPECIAL;
+                    case MethodHandleInfo.REF_newInvokeSpecial -> Opcodes.NEW;
+                    default -> Opcodes.INVOKEVIRTUAL;
                 };
         return file.handle(opcode, arguments[1]);
     }
@@ -147,24 +158,50 @@ final class CodeDecoder {
         int opcode = in.get(at) & 0xff;
         int padded = at + 4 - ((at - code.start()) & 3);
         return switch (opcode) {
-            case 170 -> padded + 12 + 4 * (in.getInt(padded + 8) - in.getInt(padded + 4) + 1);
-            case 171 -> padded + 8 + 8 * in.getInt(padded + 4);
-            case 196 -> at + ((in.get(at + 1) & 0xff) == 132 ? 6 : 4);
+            case Opcodes.TABLESWITCH -> padded + 12 + 4 * (in.getInt(padded + 8) - in.getInt(padded + 4) + 1);
+            case Opcodes.LOOKUPSWITCH -> padded + 8 + 8 * in.getInt(padded + 4);
+            case Opcodes.WIDE -> at + ((in.get(at + 1) & 0xff) == Opcodes.IINC ? 6 : 4);
             default -> at + 1 + operands(opcode);
         };
     }
 
     /** Returns the number of operand bytes of a fixed-length instruction (JVMS 6.5). */
     private static int operands(int opcode) throws IOException {
-        if (opcode > 201) {
+        if (opcode > Opcodes.JSR_W) {
             throw new IOException("unknown instruction " + opcode);
         }
         return switch (opcode) {
-            case 16, 18, 21, 22, 23, 24, 25, 54, 55, 56, 57, 58, 169, 188 -> 1;
-            case 17, 19, 20, 132, 187, 189, 192, 193, 198, 199 -> 2;
-            case 197 -> 3;
-            case 185, 186, 200, 201 -> 4;
-            default -> (opcode >= 153 && opcode <= 168) || (opcode >= 178 && opcode <= 184) ? 2 : 0;
+            case Opcodes.BIPUSH,
+                    Opcodes.LDC,
+                    Opcodes.ILOAD,
+                    Opcodes.LLOAD,
+                    Opcodes.FLOAD,
+                    Opcodes.DLOAD,
+                    Opcodes.ALOAD,
+                    Opcodes.ISTORE,
+                    Opcodes.LSTORE,
+                    Opcodes.FSTORE,
+                    Opcodes.DSTORE,
+                    Opcodes.ASTORE,
+                    Opcodes.RET,
+                    Opcodes.NEWARRAY -> 1;
+            case Opcodes.SIPUSH,
+                    Opcodes.LDC_W,
+                    Opcodes.LDC2_W,
+                    Opcodes.IINC,
+                    Opcodes.NEW,
+                    Opcodes.ANEWARRAY,
+                    Opcodes.CHECKCAST,
+                    Opcodes.INSTANCEOF,
+                    Opcodes.IFNULL,
+                    Opcodes.IFNONNULL -> 2;
+            case Opcodes.MULTIANEWARRAY -> 3;
+            case Opcodes.INVOKEINTERFACE, Opcodes.INVOKEDYNAMIC, Opcodes.GOTO_W, Opcodes.JSR_W -> 4;
+            default ->
+                (opcode >= Opcodes.IFEQ && opcode <= Opcodes.JSR)
+                                || (opcode >= Opcodes.GETSTATIC && opcode <= Opcodes.INVOKESTATIC)
+                        ? 2
+                        : 0;
         };
     }
 }

@@ -58,7 +58,7 @@ final class FieldSetup {
                         // A call from another bean goes through the log, so the write gets only its arguments.
                         .filter(owner -> !classes.isReplicated(owner)
                                 || owner.isAssignableFrom(type)
-                                || part.uses(ClassFile.INVOKESTATIC).stream()
+                                || part.uses(Opcodes.INVOKESTATIC).stream()
                                         .anyMatch(each -> each.method().equals(call.method())))
                         .flatMap(owner -> Declarations.hierarchy(owner).stream())
                         .filter(owner ->
@@ -79,8 +79,8 @@ final class FieldSetup {
         for (int i = 0; i < code.size(); i++) {
             Use use = code.get(i).use();
             int opcode = code.get(i).opcode();
-            boolean stores = opcode == ClassFile.PUTFIELD || opcode == ClassFile.PUTSTATIC;
-            boolean loads = opcode == ClassFile.GETFIELD || opcode == ClassFile.GETSTATIC;
+            boolean stores = opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC;
+            boolean loads = opcode == Opcodes.GETFIELD || opcode == Opcodes.GETSTATIC;
             if (stores && plain && isFixed(code.get(i - 1))) {
                 continue;
             }

@@ -40,7 +40,7 @@ public final class InputNames {
     private static final Pattern PART_OF_NAME = Pattern.compile("(?=.*[A-Za-z])(?=.*[./_-])\\S{2,200}");
 
     /** The highest opcode that only pushes a constant or a variable (JVMS 7). */
-    private static final int LAST_PUSH = 45;
+    private static final int LAST_PUSH = Opcodes.ALOAD_3;
 
     private final Set<String> texts = new HashSet<>();
     private final Set<String> files = new HashSet<>();
@@ -185,7 +185,7 @@ public final class InputNames {
     private static Optional<String> firstArgument(List<Instruction> code, int call, int count) {
         for (int i = call; i > call - count; i--) {
             int opcode = code.get(i - 1).opcode();
-            if (ClosedCode.isJoin(code, i) || (opcode > LAST_PUSH && opcode != ClassFile.GETSTATIC)) {
+            if (ClosedCode.isJoin(code, i) || (opcode > LAST_PUSH && opcode != Opcodes.GETSTATIC)) {
                 return Optional.empty();
             }
         }

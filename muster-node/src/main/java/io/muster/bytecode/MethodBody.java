@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The decoded instructions of one method and their control flow. Positions are indexes into the instruction list. */
 public final class MethodBody {
-    private static final int ATHROW = 191;
 
     private final int locals;
     private final List<Instruction> instructions;
@@ -124,7 +123,7 @@ public final class MethodBody {
             changed = false;
             for (int i = count - 1; i >= 0; i--) {
                 Instruction instruction = instructions.get(i);
-                boolean returns = instruction.successors().isEmpty() && instruction.opcode() != ATHROW;
+                boolean returns = instruction.successors().isEmpty() && instruction.opcode() != Opcodes.ATHROW;
                 BitSet next = returns ? new BitSet() : all(count);
                 instruction.successors().forEach(successor -> next.and(sets.get(successor)));
                 next.set(i);

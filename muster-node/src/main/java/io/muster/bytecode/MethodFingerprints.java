@@ -191,7 +191,7 @@ public final class MethodFingerprints {
                 addMethod(owner, member.method(), step);
             }
         }
-        for (Use read : part.uses(ClassFile.GETFIELD, ClassFile.GETSTATIC)) {
+        for (Use read : part.uses(Opcodes.GETFIELD, Opcodes.GETSTATIC)) {
             Field field = Declarations.field(read, type).orElse(null);
             step.opens |= field == null || !mayRead(field);
         }

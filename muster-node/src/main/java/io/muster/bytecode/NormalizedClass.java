@@ -152,25 +152,41 @@ final class NormalizedClass {
             int at = offsets.get(i);
             int end = offsets.get(i + 1);
             int opcode = in.get(at) & 0xff;
-            part.add(opcode == 19 ? 18 : opcode);
+            part.add(opcode == Opcodes.LDC_W ? Opcodes.LDC : opcode);
             part.add(body.instructions().get(i).successors().toString());
             int padded = at + 4 - ((at - offsets.getFirst()) & 3);
             switch (opcode) {
-                case 18 -> constant(in.get(at + 1) & 0xff, part);
-                case 19, 20, 178, 179, 180, 181, 182, 183, 184, 185, 186, 187, 189, 192, 193, 197 -> {
+                case Opcodes.LDC -> constant(in.get(at + 1) & 0xff, part);
+                case Opcodes.LDC_W,
+                        Opcodes.LDC2_W,
+                        Opcodes.GETSTATIC,
+                        Opcodes.PUTSTATIC,
+                        Opcodes.GETFIELD,
+                        Opcodes.PUTFIELD,
+                        Opcodes.INVOKEVIRTUAL,
+                        Opcodes.INVOKESPECIAL,
+                        Opcodes.INVOKESTATIC,
+                        Opcodes.INVOKEINTERFACE,
+                        Opcodes.INVOKEDYNAMIC,
+                        Opcodes.NEW,
+                        Opcodes.ANEWARRAY,
+                        Opcodes.CHECKCAST,
+                        Opcodes.INSTANCEOF,
+                        Opcodes.MULTIANEWARRAY -> {
                     constant(in.getChar(at + 1), part);
-                    if (opcode == 197) {
+                    if (opcode == Opcodes.MULTIANEWARRAY) {
                         part.add(in.get(at + 3));
                     }
                 }
-                case 170 -> part.add(in.getInt(padded + 4));
-                case 171 -> {
+                case Opcodes.TABLESWITCH -> part.add(in.getInt(padded + 4));
+                case Opcodes.LOOKUPSWITCH -> {
                     for (int key = padded + 8; key < end; key += 8) {
                         part.add(in.getInt(key));
                     }
                 }
                 default -> {
-                    boolean jump = (opcode >= 153 && opcode <= 167) || (opcode >= 198 && opcode <= 200);
+                    boolean jump = (opcode >= Opcodes.IFEQ && opcode <= Opcodes.GOTO)
+                            || (opcode >= Opcodes.IFNULL && opcode <= Opcodes.GOTO_W);
                     for (int operand = at + 1; operand < end && !jump; operand++) {
                         part.add(in.get(operand));
                     }
@@ -183,7 +199,7 @@ final class NormalizedClass {
         }
     }
 
-    /** Hashes the value of a constant instead of its index. The numbers are the tags of JVMS 4.4. */
+    /** Hashes the value of a constant instead of its index. */
     private void constant(int index, Part part) throws IOException {
         int tag = file.tag(index);
         ByteBuffer value = file.declaration().position(file.offset(index));
@@ -194,19 +210,20 @@ final class NormalizedClass {
                 part.add(text);
                 part.strings.add(text);
             }
-            case 3, 4 -> part.add(value.getInt());
-            case 5, 6 -> part.add(value.getLong());
+            case ClassFile.INTEGER, ClassFile.FLOAT -> part.add(value.getInt());
+            case ClassFile.LONG, ClassFile.DOUBLE -> part.add(value.getLong());
             case ClassFile.CLASS -> {
                 String name = file.text(index);
                 part.addSignature(name.startsWith("[") ? name : "L" + name + ";");
             }
-            case 9, 10, 11 -> member(index, value.getChar(), part);
+            case ClassFile.FIELD_REF, ClassFile.METHOD_REF, ClassFile.INTERFACE_METHOD_REF ->
+                member(index, value.getChar(), part);
             case ClassFile.METHOD_HANDLE -> {
                 part.add(value.get());
                 constant(value.getChar(), part);
             }
             case ClassFile.METHOD_TYPE -> part.addSignature(file.text(index));
-            case 17, 18 -> callSite(index, value.getChar(value.position() + 2), part);
+            case ClassFile.DYNAMIC, ClassFile.CALL_SITE -> callSite(index, value.getChar(value.position() + 2), part);
             default -> {}
         }
     }

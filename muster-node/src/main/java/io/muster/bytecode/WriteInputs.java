@@ -224,7 +224,7 @@ public final class WriteInputs {
                 Classes.load(member.owner(), type).ifPresent(owner -> addCall(owner, member));
             }
         }
-        part.uses(ClassFile.GETFIELD, ClassFile.GETSTATIC)
+        part.uses(Opcodes.GETFIELD, Opcodes.GETSTATIC)
                 .forEach(read -> Declarations.field(read, type).ifPresent(this::addElement));
         // Reflection can call any method of a class that a string names.
         part.strings.stream()

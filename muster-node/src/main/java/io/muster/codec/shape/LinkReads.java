@@ -3,6 +3,7 @@ package io.muster.codec.shape;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.Opcodes;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
@@ -82,7 +83,7 @@ final class LinkReads {
         }
         for (MethodBody.Instruction instruction : file.body(code.method).instructions()) {
             ClassFile.Use use = instruction.use();
-            if (use != null && use.opcode() == ClassFile.GETFIELD) {
+            if (use != null && use.opcode() == Opcodes.GETFIELD) {
                 Classes.load(use.owner(), code.type).ifPresent(owner -> readField(owner, use.name()));
             }
         }

@@ -2,6 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.bytecode.Opcodes;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Losses;
 import io.muster.platform.ProbeScope;
@@ -62,7 +63,7 @@ final class MemberDefaults {
         for (Class<?> at = type; at != null && !Classes.isOfJdk(at); at = at.getSuperclass()) {
             boolean local = false;
             for (ClassFile.Use use : constructorOf(at)) {
-                boolean assigns = use.opcode() == ClassFile.PUTFIELD;
+                boolean assigns = use.opcode() == Opcodes.PUTFIELD;
                 if (assigns && local && use.name().equals(field)) {
                     return true;
                 }

@@ -2,6 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.Replayable;
 import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Opcodes;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.spi.ValueCodec;
 import java.io.IOException;
@@ -35,7 +36,7 @@ record ReplayableField(Object source) implements ValueCodec<Object> {
             for (String method : file.methods()) {
                 String previous = "";
                 for (ClassFile.Use use : file.uses(method)) {
-                    if (use.opcode() == ClassFile.PUTFIELD && use.name().equals(field.getName())) {
+                    if (use.opcode() == Opcodes.PUTFIELD && use.name().equals(field.getName())) {
                         sources.add(previous);
                     }
                     previous = use.owner();

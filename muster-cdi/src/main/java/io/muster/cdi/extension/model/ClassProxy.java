@@ -2,6 +2,7 @@ package io.muster.cdi.extension.model;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.bytecode.Opcodes;
 import io.muster.platform.SerializationConstructors;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -41,21 +42,6 @@ public final class ClassProxy {
     };
 
     // The instructions and the tags of constants, as in the specification of the virtual machine.
-    private static final int ALOAD_0 = 0x2a;
-    private static final int ILOAD = 0x15;
-    private static final int SIPUSH = 0x11;
-    private static final int DUP = 0x59;
-    private static final int AALOAD = 0x32;
-    private static final int AASTORE = 0x53;
-    private static final int IRETURN = 0xac;
-    private static final int RETURN = 0xb1;
-    private static final int GETSTATIC = 0xb2;
-    private static final int GETFIELD = 0xb4;
-    private static final int INVOKEVIRTUAL = 0xb6;
-    private static final int INVOKESTATIC = 0xb8;
-    private static final int INVOKEINTERFACE = 0xb9;
-    private static final int ANEWARRAY = 0xbd;
-    private static final int CHECKCAST = 0xc0;
     private static final int SYNTHETIC = 0x1000;
     private static final int FIELD = 9;
     private static final int METHOD = 10;
@@ -165,51 +151,54 @@ public final class ClassProxy {
     /** Returns the code of {@code return handler.invoke(this, methods[index], new Object[] {...})}. */
     private byte[] code(Method method, int index) throws IOException {
         ByteArrayOutputStream code = new ByteArrayOutputStream();
-        code.write(ALOAD_0);
-        emit(code, GETFIELD, member(FIELD, classNamed(name), "handler", InvocationHandler.class.descriptorString()));
-        code.write(ALOAD_0);
-        emit(code, GETSTATIC, member(FIELD, classNamed(name), "methods", Method[].class.descriptorString()));
-        emit(code, SIPUSH, index);
-        code.write(AALOAD);
-        emit(code, SIPUSH, method.getParameterCount());
-        emit(code, ANEWARRAY, classOf(Object.class));
+        code.write(Opcodes.ALOAD_0);
+        emit(
+                code,
+                Opcodes.GETFIELD,
+                member(FIELD, classNamed(name), "handler", InvocationHandler.class.descriptorString()));
+        code.write(Opcodes.ALOAD_0);
+        emit(code, Opcodes.GETSTATIC, member(FIELD, classNamed(name), "methods", Method[].class.descriptorString()));
+        emit(code, Opcodes.SIPUSH, index);
+        code.write(Opcodes.AALOAD);
+        emit(code, Opcodes.SIPUSH, method.getParameterCount());
+        emit(code, Opcodes.ANEWARRAY, classOf(Object.class));
         int local = 1;
         for (int i = 0; i < method.getParameterCount(); i++) {
             Class<?> parameter = method.getParameterTypes()[i];
-            code.write(DUP);
-            emit(code, SIPUSH, i);
-            code.write(ILOAD + kind(parameter));
+            code.write(Opcodes.DUP);
+            emit(code, Opcodes.SIPUSH, i);
+            code.write(Opcodes.ILOAD + kind(parameter));
             code.write(local);
             local += parameter == long.class || parameter == double.class ? 2 : 1;
             if (parameter.isPrimitive()) {
                 emit(
                         code,
-                        INVOKESTATIC,
+                        Opcodes.INVOKESTATIC,
                         member(
                                 METHOD,
                                 classOf(box(parameter)),
                                 "valueOf",
                                 MethodType.methodType(box(parameter), parameter).descriptorString()));
             }
-            code.write(AASTORE);
+            code.write(Opcodes.AASTORE);
         }
         MethodType invoke = MethodType.methodType(Object.class, Object.class, Method.class, Object[].class);
         emit(
                 code,
-                INVOKEINTERFACE,
+                Opcodes.INVOKEINTERFACE,
                 member(INTERFACE_METHOD, classOf(InvocationHandler.class), "invoke", invoke.descriptorString()));
         code.write(new byte[] {4, 0});
         Class<?> result = method.getReturnType();
         if (result != void.class) {
-            emit(code, CHECKCAST, classOf(box(result)));
+            emit(code, Opcodes.CHECKCAST, classOf(box(result)));
         }
         if (result.isPrimitive() && result != void.class) {
             emit(
                     code,
-                    INVOKEVIRTUAL,
+                    Opcodes.INVOKEVIRTUAL,
                     member(METHOD, classOf(box(result)), result + "Value", "()" + result.descriptorString()));
         }
-        code.write(result == void.class ? RETURN : IRETURN + kind(result));
+        code.write(result == void.class ? Opcodes.RETURN : Opcodes.IRETURN + kind(result));
         return code.toByteArray();
     }
 

@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -59,7 +60,7 @@ final class CallModel {
     /** Calls a lambda. If it takes more arguments than are given, the last one is repeated. */
     Value apply(Context context, HeapObject.Lambda lambda, List<Value> given) throws IOException {
         ClassFile.Use target = lambda.target();
-        boolean constructs = target.opcode() == ClassFile.NEW;
+        boolean constructs = target.opcode() == Opcodes.NEW;
         List<Value> arguments = new ArrayList<>();
         if (constructs) {
             arguments.add(flow.create(context, target));
@@ -68,7 +69,7 @@ final class CallModel {
             arguments.add(heap.load(Value.of(lambda), "capture " + i));
         }
         int count = Descriptor.of(target.descriptor()).parameters().size()
-                + (target.opcode() == ClassFile.INVOKESTATIC ? 0 : 1);
+                + (target.opcode() == Opcodes.INVOKESTATIC ? 0 : 1);
         for (int i = 0; arguments.size() < count; i++) {
             arguments.add(given.isEmpty() ? Value.NONE : given.get(Math.min(i, given.size() - 1)));
         }

@@ -1,8 +1,8 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.ApplyContext;
-import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -152,7 +152,7 @@ final class CodeCheck {
                     ? Exception.class
                     : RuntimeException.class;
             for (CodeWalk.Step step : walk.from(method, javaClass, call -> true).steps()) {
-                if (step.use().opcode() == ClassFile.NEW && unnamed.isAssignableFrom(step.type())) {
+                if (step.use().opcode() == Opcodes.NEW && unnamed.isAssignableFrom(step.type())) {
                     types.add(step.type());
                 }
             }
@@ -163,7 +163,7 @@ final class CodeCheck {
 
     /** Returns the name of the bean's state field that a step assigns, or null if it assigns none. */
     private @Nullable String storedField(CodeWalk.Step step) {
-        if (step.use().opcode() != ClassFile.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
+        if (step.use().opcode() != Opcodes.PUTFIELD || !step.type().isAssignableFrom(javaClass)) {
             return null;
         }
         return ClassMembers.field(step.type(), step.use().name())

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
@@ -25,7 +26,6 @@ import java.util.stream.Stream;
  * Each replica has its own order of such a table, so two matches fork the state.
  */
 record HashOrderCheck(DataFlow flow, String where, Problems problems) {
-    private static final int ATHROW = 191;
 
     void run() {
         for (Trace.Load load : flow.trace().loads) {
@@ -66,7 +66,7 @@ record HashOrderCheck(DataFlow flow, String where, Problems problems) {
         return end == head
                 || code.subList(head, end).stream()
                                 .filter(each -> each.successors().isEmpty()
-                                        ? each.opcode() != ATHROW
+                                        ? each.opcode() != Opcodes.ATHROW
                                         : each.successors().stream().anyMatch(next -> next > end))
                                 .count()
                         > 1;
@@ -80,7 +80,7 @@ record HashOrderCheck(DataFlow flow, String where, Problems problems) {
         return uses(flow.sites().around(site).subList(0, site.index()).reversed())
                 .filter(use -> !use.isCall() || !use.name().matches("values|keySet|entrySet"))
                 .limit(1)
-                .filter(use -> use.opcode() == ClassFile.GETFIELD)
+                .filter(use -> use.opcode() == Opcodes.GETFIELD)
                 .flatMap(use -> Classes.load(use.owner(), site.chain().type()).stream()
                         .flatMap(ClassMembers::fields)
                         .filter(field -> field.getName().equals(use.name())))
@@ -108,7 +108,7 @@ record HashOrderCheck(DataFlow flow, String where, Problems problems) {
                 boolean created = false;
                 for (ClassFile.Use use : file.uses(method)) {
                     if (created
-                            && use.opcode() == ClassFile.PUTFIELD
+                            && use.opcode() == Opcodes.PUTFIELD
                             && use.name().equals(field.getName())) {
                         return true;
                     }

@@ -66,7 +66,7 @@ final class InstanceUse {
 
     private Optional<Field> loaded(MethodBody.Instruction instruction) {
         ClassFile.Use use = instruction.use();
-        return use == null || instruction.opcode() != ClassFile.GETFIELD
+        return use == null || instruction.opcode() != Opcodes.GETFIELD
                 ? Optional.empty()
                 : Classes.load(use.owner(), bean)
                         .filter(owner -> owner.isAssignableFrom(bean))

@@ -100,7 +100,7 @@ final class JdkModel {
         }
 
         boolean on(Class<?> parent) {
-            return use.opcode() != ClassFile.INVOKESTATIC && parent.isAssignableFrom(type);
+            return use.opcode() != Opcodes.INVOKESTATIC && parent.isAssignableFrom(type);
         }
 
         boolean onContainer() {
@@ -123,7 +123,7 @@ final class JdkModel {
 
     /** Returns the result of a call. The receiver, if there is one, is the first of {@code all}. */
     Value call(Context context, Class<?> type, ClassFile.Use use, List<Value> all, Value source) throws IOException {
-        boolean isStatic = use.opcode() == ClassFile.INVOKESTATIC;
+        boolean isStatic = use.opcode() == Opcodes.INVOKESTATIC;
         Call call = new Call(
                 context,
                 type,

@@ -18,13 +18,9 @@ import java.util.Objects;
 
 /**
  * Interprets one call of a method with {@link Value}s instead of real values. It follows all paths until no variable's
- * value changes. Calls and field accesses go to {@link DataFlow}. The numeric literals are the opcodes of JVMS 6.5.
+ * value changes. Calls and field accesses go to {@link DataFlow}.
  */
 final class MethodInterpreter {
-    /** Slots popped and pushed by the conversions and comparisons, opcodes 133 to 152. */
-    private static final String POPS = "11122211122211142244";
-
-    private static final String PUSHES = "21211212212111111111";
 
     private final DataFlow flow;
     private final MethodBody body;
@@ -89,47 +85,57 @@ final class MethodInterpreter {
         int opcode = instruction.opcode();
         int variable = instruction.operand();
         Value condition = conditions[index];
-        if (opcode >= 1 && opcode <= 20) {
+        if (opcode >= Opcodes.ACONST_NULL && opcode <= Opcodes.LDC2_W) {
             // A comparison compiles to a branch between two constants, so a constant depends on its condition.
             push(
                     constant(instruction).dependingOn(condition),
-                    opcode == 9 || opcode == 10 || opcode == 14 || opcode == 15 || opcode == 20 ? 2 : 1);
-        } else if (opcode >= 21 && opcode <= 25) {
-            push(frame.get(variable), width(opcode - 21));
-        } else if (opcode >= 46 && opcode <= 53) {
+                    opcode == Opcodes.LCONST_0
+                                    || opcode == Opcodes.LCONST_1
+                                    || opcode == Opcodes.DCONST_0
+                                    || opcode == Opcodes.DCONST_1
+                                    || opcode == Opcodes.LDC2_W
+                            ? 2
+                            : 1);
+        } else if (opcode >= Opcodes.ILOAD && opcode <= Opcodes.ALOAD) {
+            push(frame.get(variable), width(opcode - Opcodes.ILOAD));
+        } else if (opcode >= Opcodes.IALOAD && opcode <= Opcodes.SALOAD) {
             Value position = pop(1);
             Value array = pop(1);
             flow.trace().loads.add(new Trace.Load(context().site(), array, Heap.ELEMENTS));
             Value element = flow.heap().load(array, Heap.ELEMENTS).dependingOn(position);
-            push(opcode == 50 ? element : element.onlySources(), width(opcode - 46));
-        } else if (opcode >= 54 && opcode <= 58) {
-            Value value = pop(width(opcode - 54));
+            push(opcode == Opcodes.AALOAD ? element : element.onlySources(), width(opcode - Opcodes.IALOAD));
+        } else if (opcode >= Opcodes.ISTORE && opcode <= Opcodes.ASTORE) {
+            Value value = pop(width(opcode - Opcodes.ISTORE));
             frame.set(variable, value.dependingOn(condition));
-        } else if (opcode >= 79 && opcode <= 86) {
-            Value element = pop(width(opcode - 79)).dependingOn(pop(1));
+        } else if (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE) {
+            Value element = pop(width(opcode - Opcodes.IASTORE)).dependingOn(pop(1));
             flow.change(context(), pop(1), Heap.ELEMENTS, element, "an array store");
-        } else if (opcode >= 89 && opcode <= 94) {
-            int count = opcode < 92 ? 1 : 2;
+        } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
+            int count = opcode < Opcodes.DUP2 ? 1 : 2;
             List<Value> top = List.copyOf(frame.subList(frame.size() - count, frame.size()));
-            frame.addAll(frame.size() - count - (opcode - 89) % 3, top);
-        } else if (opcode >= 96 && opcode <= 131) {
+            frame.addAll(frame.size() - count - (opcode - Opcodes.DUP) % 3, top);
+        } else if (opcode >= Opcodes.IADD && opcode <= Opcodes.LXOR) {
             int width = 1 + opcode % 2;
-            int second = opcode >= 120 && opcode <= 125 ? 1 : width;
-            push(pop(opcode >= 116 && opcode <= 119 ? width : width + second).onlySources(), width);
-        } else if (opcode >= 133 && opcode <= 152) {
-            push(pop(POPS.charAt(opcode - 133) - '0'), PUSHES.charAt(opcode - 133) - '0');
+            int second = opcode >= Opcodes.ISHL && opcode <= Opcodes.LUSHR ? 1 : width;
+            push(
+                    pop(opcode >= Opcodes.INEG && opcode <= Opcodes.DNEG ? width : width + second)
+                            .onlySources(),
+                    width);
+        } else if (opcode >= Opcodes.I2L && opcode <= Opcodes.DCMPG) {
+            int width = Opcodes.resultSlots(opcode);
+            push(pop(width - Opcodes.stackGrowth(opcode)), width);
         } else if (opcode == Opcodes.IF_ACMPEQ || opcode == Opcodes.IF_ACMPNE) {
             Value right = pop(1);
             Value left = pop(1);
             flow.trace().comparisons.add(new Trace.Comparison(context().site(), left, right, Trace.Comparison.SAME));
             branch(left.or(right));
-        } else if (opcode >= 153 && opcode <= 166) {
-            branch(pop(opcode <= 158 ? 1 : 2));
-        } else if (opcode >= 172 && opcode <= 176) {
-            Value returned = pop(width(opcode - 172));
+        } else if (opcode >= Opcodes.IFEQ && opcode <= Opcodes.IF_ACMPNE) {
+            branch(pop(opcode <= Opcodes.IFLE ? 1 : 2));
+        } else if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
+            Value returned = pop(width(opcode - Opcodes.IRETURN));
             flow.trace().use(context().site(), returned, Trace.Purpose.RETURNED);
             result = result.or(flow.isThorough() ? returned.dependingOn(condition) : returned);
-        } else if (opcode >= 178 && opcode <= 187) {
+        } else if (opcode >= Opcodes.GETSTATIC && opcode <= Opcodes.NEW) {
             member(instruction, Objects.requireNonNull(instruction.use()));
         } else {
             other(instruction);
@@ -151,27 +157,28 @@ final class MethodInterpreter {
     private void other(Instruction instruction) throws IOException {
         int operand = instruction.operand();
         switch (instruction.opcode()) {
-            case 0, 177 -> {}
+            case Opcodes.NOP, Opcodes.RETURN -> {}
             case Opcodes.CHECKCAST -> push(pop(1).as(Descriptor.ofClass(instruction.cast())), 1);
-            case 87, 194, 195 -> pop(1);
-            case 88 -> pop(2);
-            case 95 -> Collections.swap(frame, frame.size() - 1, frame.size() - 2);
-            case 132 -> frame.set(operand, frame.get(operand).dependingOn(conditions[index]));
-            case 167, 200 -> {
+            case Opcodes.POP, Opcodes.MONITORENTER, Opcodes.MONITOREXIT -> pop(1);
+            case Opcodes.POP2 -> pop(2);
+            case Opcodes.SWAP -> Collections.swap(frame, frame.size() - 1, frame.size() - 2);
+            case Opcodes.IINC -> frame.set(operand, frame.get(operand).dependingOn(conditions[index]));
+            case Opcodes.GOTO, Opcodes.GOTO_W -> {
                 // A value that stays on the stack across a jump is the result of a conditional expression.
                 if (frame.size() > body.locals()) {
                     push(pop(1).dependingOn(conditions[index]), 1);
                 }
             }
-            case 170, 171, 198, 199 -> branch(pop(1));
-            case 188, 189 -> push(context().allocate().dependingOn(pop(1)), 1);
-            case 197 -> {
+            case Opcodes.TABLESWITCH, Opcodes.LOOKUPSWITCH, Opcodes.IFNULL, Opcodes.IFNONNULL -> branch(pop(1));
+            case Opcodes.NEWARRAY, Opcodes.ANEWARRAY ->
+                push(context().allocate().dependingOn(pop(1)), 1);
+            case Opcodes.MULTIANEWARRAY -> {
                 Value array = context().allocate();
                 flow.heap().store(array, Heap.ELEMENTS, array);
                 push(array.dependingOn(pop(operand)), 1);
             }
-            case 190, 193 -> push(pop(1).onlySources(), 1);
-            case 191 -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
+            case Opcodes.ARRAYLENGTH, Opcodes.INSTANCEOF -> push(pop(1).onlySources(), 1);
+            case Opcodes.ATHROW -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
             default -> throw new IOException("unsupported instruction " + instruction.opcode());
         }
     }
@@ -179,14 +186,16 @@ final class MethodInterpreter {
     private void member(Instruction instruction, ClassFile.Use use) throws IOException {
         int width = Descriptor.slots(use.descriptor());
         switch (instruction.opcode()) {
-            case 178 -> push(flow.fields().loadStatic(context(), use).as(use.descriptor()), width);
-            case 179 -> flow.fields().storeStatic(context(), use, pop(width));
-            case 180 -> push(flow.fields().load(context(), use, pop(1)).as(use.descriptor()), width);
-            case ClassFile.PUTFIELD -> {
+            case Opcodes.GETSTATIC ->
+                push(flow.fields().loadStatic(context(), use).as(use.descriptor()), width);
+            case Opcodes.PUTSTATIC -> flow.fields().storeStatic(context(), use, pop(width));
+            case Opcodes.GETFIELD ->
+                push(flow.fields().load(context(), use, pop(1)).as(use.descriptor()), width);
+            case Opcodes.PUTFIELD -> {
                 Value value = pop(width);
                 flow.fields().store(context(), use, pop(1), value);
             }
-            case ClassFile.NEW -> push(flow.create(context(), use).as(Descriptor.ofClass(use.owner())), 1);
+            case Opcodes.NEW -> push(flow.create(context(), use).as(Descriptor.ofClass(use.owner())), 1);
             default -> call(instruction, use);
         }
     }
@@ -201,14 +210,14 @@ final class MethodInterpreter {
         Value returned;
         if (lambda != null) {
             returned = flow.lambda(context(), use.name(), lambda, arguments);
-        } else if (use.opcode() == ClassFile.INVOKEDYNAMIC) {
+        } else if (use.opcode() == Opcodes.INVOKEDYNAMIC) {
             // String concatenation, a pattern switch, or a generated method of a record.
             arguments.forEach(argument -> flow.trace().use(context().site(), argument, Trace.Purpose.INSPECTED));
             returned = use.name().endsWith("Switch")
                     ? arguments.getFirst().onlySources()
                     : flow.heap().deepSources(arguments);
         } else {
-            if (use.opcode() != ClassFile.INVOKESTATIC) {
+            if (use.opcode() != Opcodes.INVOKESTATIC) {
                 arguments.addFirst(pop(1));
             }
             returned = flow.calls().call(context(), use, arguments);

@@ -3,8 +3,8 @@ package io.muster.cdi.extension.validation;
 import io.muster.MusterNode;
 import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
-import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.state.StateField;
@@ -145,7 +145,7 @@ public final class ReadAnalysis {
                         || (owner == EnumSet.class && call.use().name().matches("allOf|complementOf"));
             } else if (owner.isEnum()) {
                 unknown |= !isData(owner);
-            } else if (owner.isInterface() && call.use().opcode() == ClassFile.INVOKEDYNAMIC) {
+            } else if (owner.isInterface() && call.use().opcode() == Opcodes.INVOKEDYNAMIC) {
                 // Enter an interface's lambdas and static methods directly, because no receiver inherits them.
                 Stream.of(owner.getDeclaredMethods())
                         .filter(target -> target.getName().equals(call.use().name()))
@@ -154,10 +154,10 @@ public final class ReadAnalysis {
                 addCallbacks(owner);
             }
         }
-        unknown |= !ReceiverWalk.fieldsRead(type, body, ClassFile.GETSTATIC).stream()
-                .allMatch(this::isConstant);
-        unknown |= !ReceiverWalk.fieldsRead(type, body, ClassFile.GETFIELD).stream()
-                .allMatch(this::isKnown);
+        unknown |=
+                !ReceiverWalk.fieldsRead(type, body, Opcodes.GETSTATIC).stream().allMatch(this::isConstant);
+        unknown |=
+                !ReceiverWalk.fieldsRead(type, body, Opcodes.GETFIELD).stream().allMatch(this::isKnown);
     }
 
     private boolean follow(ReceiverWalk.Call call, Class<?> receiver, Executable target) {

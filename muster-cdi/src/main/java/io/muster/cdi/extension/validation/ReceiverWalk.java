@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -107,7 +108,7 @@ public final class ReceiverWalk {
     private void visit(Executable method) throws IOException {
         Class<?> type = method.getDeclaringClass();
         MethodBody body = files.file(type).body(Classes.signature(method));
-        List<Field> read = fieldsRead(type, body, ClassFile.GETFIELD);
+        List<Field> read = fieldsRead(type, body, Opcodes.GETFIELD);
         for (Field field : read) {
             if (fields.add(field)) {
                 List.copyOf(beans).forEach(bean -> inject(bean, field));
@@ -117,8 +118,8 @@ public final class ReceiverWalk {
         for (ClassFile.Use use : body.uses()) {
             Class<?> owner = Classes.load(use.owner(), type).orElse(null);
             boolean constructorReference =
-                    use.opcode() == ClassFile.INVOKEDYNAMIC && use.name().equals("<init>");
-            if (owner != null && (use.opcode() == ClassFile.NEW || constructorReference)) {
+                    use.opcode() == Opcodes.INVOKEDYNAMIC && use.name().equals("<init>");
+            if (owner != null && (use.opcode() == Opcodes.NEW || constructorReference)) {
                 instantiate(owner);
             }
             if (owner != null && use.isCall()) {
@@ -144,7 +145,7 @@ public final class ReceiverWalk {
         }
     }
 
-    /** Returns the fields that a method reads with {@link ClassFile#GETFIELD} or {@link ClassFile#GETSTATIC}. */
+    /** Returns the fields that a method reads with {@link Opcodes#GETFIELD} or {@link Opcodes#GETSTATIC}. */
     static List<Field> fieldsRead(Class<?> type, MethodBody body, int opcode) {
         List<Field> read = new ArrayList<>();
         for (MethodBody.Instruction instruction : body.instructions()) {

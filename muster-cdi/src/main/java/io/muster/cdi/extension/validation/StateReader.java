@@ -4,6 +4,7 @@ import io.muster.ObjectGraph;
 import io.muster.StoredAsJson;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Roles;
@@ -125,9 +126,9 @@ final class StateReader {
                 List<ClassFile.Use> uses = code.file(owner).uses(Classes.signature(constructor));
                 // Look for three consecutive uses: the instantiation, the constructor call and the assignment.
                 for (int i = 2; i < uses.size(); i++) {
-                    if (uses.get(i).opcode() == ClassFile.PUTFIELD
+                    if (uses.get(i).opcode() == Opcodes.PUTFIELD
                             && uses.get(i).name().equals(field.getName())) {
-                        return uses.get(i - 2).opcode() == ClassFile.NEW
+                        return uses.get(i - 2).opcode() == Opcodes.NEW
                                 && uses.get(i - 2).owner().equals("java/lang/Object");
                     }
                 }

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Deployment;
@@ -76,7 +77,7 @@ final class UnroutedUseCheck {
 
     private static @Nullable String fault(ReplicatedBean<?> bean, ClassFile.Use use, boolean onTarget) {
         String name = bean.javaClass().getSimpleName();
-        if (use.opcode() == ClassFile.GETFIELD || use.opcode() == ClassFile.PUTFIELD) {
+        if (use.opcode() == Opcodes.GETFIELD || use.opcode() == Opcodes.PUTFIELD) {
             // Behind a client proxy, the fields of the plain bean were out of reach too.
             return !bean.type().isAnnotationPresent(Singleton.class)
                     ? null

@@ -4,6 +4,7 @@ import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.ClassFile.Use;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.bytecode.Opcodes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,14 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Follows the string and class constants of one method to the calls that get them, in one pass over its instructions.
  *
- * <p>Each slot of the stack holds the set of values that it can have. A computed value is the empty set. See chapter 6
- * of the JVM specification for the opcodes.
+ * <p>Each slot of the stack holds the set of values that it can have. A computed value is the empty set.
  */
 final class ConstantFlow {
-    /** One digit for each opcode: 4 plus its change of the stack size, unless that depends on an operand. */
-    private static final String GROWTH = "4555555556655566555565656555556666555566665555343433333232333332222333"
-            + "3222233331010111132555666432323232323232323232444433333332323245453344"
-            + "55343444133113333332222222245433323234444444444544434433443345";
 
     private final Program program;
     private final Map<Integer, Set<Value>> locals = new HashMap<>();
@@ -80,14 +76,19 @@ final class ConstantFlow {
         int opcode = instruction.opcode();
         int operand = instruction.operand();
         switch (opcode) {
-            case 18, 19 -> stack.add(constant(instruction.constant())); // ldc
-            case 25 -> stack.add(locals.getOrDefault(operand, Set.of(new Parameter(operand)))); // aload
-            case 58 -> store(operand); // astore
-            case 89 -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast()); // dup
-            case 178, 179, 180, 181 -> access(opcode, Objects.requireNonNull(instruction.use()));
-            case 182, 183, 184, 185, 186 -> invoke(opcode, Objects.requireNonNull(instruction.use()));
-            case 197 -> grow(1 - operand); // multianewarray
-            default -> grow(GROWTH.charAt(opcode) - '4');
+            case Opcodes.LDC, Opcodes.LDC_W -> stack.add(constant(instruction.constant()));
+            case Opcodes.ALOAD -> stack.add(locals.getOrDefault(operand, Set.of(new Parameter(operand))));
+            case Opcodes.ASTORE -> store(operand);
+            case Opcodes.DUP -> stack.add(stack.isEmpty() ? Set.of() : stack.getLast());
+            case Opcodes.GETSTATIC, Opcodes.PUTSTATIC, Opcodes.GETFIELD, Opcodes.PUTFIELD ->
+                access(opcode, Objects.requireNonNull(instruction.use()));
+            case Opcodes.INVOKEVIRTUAL,
+                    Opcodes.INVOKESPECIAL,
+                    Opcodes.INVOKESTATIC,
+                    Opcodes.INVOKEINTERFACE,
+                    Opcodes.INVOKEDYNAMIC -> invoke(opcode, Objects.requireNonNull(instruction.use()));
+            case Opcodes.MULTIANEWARRAY -> grow(1 - operand);
+            default -> grow(Opcodes.stackGrowth(opcode));
         }
     }
 
@@ -104,8 +105,8 @@ final class ConstantFlow {
 
     private void access(int opcode, Use field) {
         int size = Descriptor.slots(field.descriptor());
-        int receiver = opcode >= 180 ? 1 : 0;
-        if (opcode % 2 == 1) {
+        int receiver = opcode >= Opcodes.GETFIELD ? 1 : 0;
+        if (opcode == Opcodes.PUTSTATIC || opcode == Opcodes.PUTFIELD) {
             program.write(field, pop(size + receiver).getLast());
             return;
         }
@@ -123,7 +124,7 @@ final class ConstantFlow {
 
     private void invoke(int opcode, Use method) {
         Descriptor descriptor = Descriptor.of(method.descriptor());
-        int receiver = opcode == 184 || opcode == 186 ? 0 : 1;
+        int receiver = opcode == Opcodes.INVOKESTATIC || opcode == Opcodes.INVOKEDYNAMIC ? 0 : 1;
         List<Set<Value>> arguments =
                 pop(descriptor.parameters().stream().mapToInt(Descriptor::slots).sum() + receiver);
         program.call(method, arguments);
