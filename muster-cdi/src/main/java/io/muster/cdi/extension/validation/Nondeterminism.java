@@ -92,7 +92,7 @@ public record Nondeterminism(
                     "java/time/(Clock|InstantSource)\\.(system|tick(Millis|Seconds|Minutes))",
                     "java/lang/System\\.(currentTimeMillis|nanoTime)",
                     "java/util/Date\\.<init>\\(\\)"),
-            new Rule(Kind.UUID, "java/util/UUID\\.randomUUID"),
+            new Rule(Kind.UUID, "java/util/UUID\\.(randomUUID|ofEpochMillis)"),
             new Rule(
                     Kind.RANDOM,
                     "java/util/(Splittable)?Random\\.<init>\\(\\)",
