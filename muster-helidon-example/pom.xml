@@ -152,6 +152,10 @@
               <!-- Names as copy-dependencies writes them, also for timestamped snapshots. -->
               <useUniqueVersions>false</useUniqueVersions>
             </manifest>
+            <manifestEntries>
+              <!-- Muster restores final fields. JDKs before 26 ignore the attribute. -->
+              <Enable-Final-Field-Mutation>ALL-UNNAMED</Enable-Final-Field-Mutation>
+            </manifestEntries>
           </archive>
         </configuration>
       </plugin>

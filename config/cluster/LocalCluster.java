@@ -297,6 +297,10 @@ public final class LocalCluster {
                 "-D" + setting("http") + ".port=" + httpPort,
                 "-Dmuster.node.host=" + HOST,
                 "-Dmuster.auth.secret-file=" + data.resolve("secret")));
+        if (Runtime.version().feature() >= 26) {
+            // Muster restores final fields. An older JDK rejects the option.
+            command.add("--enable-final-field-mutation=ALL-UNNAMED");
+        }
         keys.forEach((key, value) -> command.add("-D" + key + "=" + value));
         for (String word : setting("launch").split(" +", -1)) {
             command.add(command.getLast().equals("-cp") ? word.replace(":", File.pathSeparator) : word);

@@ -15,6 +15,7 @@ public final class ConfigCodes {
     public static final String SERVICE_LINK = "MUSTER-1511";
     public static final String CUSTOM_STORAGE = "MUSTER-1512";
     public static final String MISSING_MODULE = "MUSTER-1513";
+    public static final String FINAL_FIELDS = "MUSTER-1514";
 
     private ConfigCodes() {}
 }

@@ -6,6 +6,7 @@ import io.muster.MusterConfig;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
 import io.muster.codec.Codecs;
+import io.muster.config.FinalFields;
 import io.muster.config.JdkModules;
 import io.muster.log.IdentityFile;
 import io.muster.log.LogFailedException;
@@ -21,6 +22,7 @@ import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,7 @@ public final class RuntimeFactory implements NodeFactory {
     @Override
     public void prepare(MusterConfig config) {
         JdkModules.require("a node", "java.management", "java.naming");
+        FinalFields.requireSettable(MethodHandles.lookup());
         Codecs.configure(config);
     }
 

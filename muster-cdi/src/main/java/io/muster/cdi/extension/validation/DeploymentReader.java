@@ -23,11 +23,13 @@ import io.muster.codec.state.ObjectState;
 import io.muster.codes.ConfigCodes;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
+import io.muster.config.FinalFields;
 import io.muster.release.ReleaseKey;
 import jakarta.enterprise.inject.spi.AnnotatedField;
 import jakarta.enterprise.inject.spi.AnnotatedType;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
+import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -83,6 +85,8 @@ public final class DeploymentReader {
      * @return empty if there are problems that stop the deployment
      */
     public Optional<Deployment> read(Collection<AnnotatedType<?>> types, Collection<AnnotatedType<?>> bystanders) {
+        // Comes first, because the codecs would report each class with a final field as closed to reflection.
+        FinalFields.requireSettable(MethodHandles.lookup());
         types.forEach(type -> problems.places().add(type.getJavaClass()));
         bystanders.forEach(type -> problems.places().add(type.getJavaClass()));
         Set<String> names = names();
