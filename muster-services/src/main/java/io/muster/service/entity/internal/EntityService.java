@@ -15,6 +15,7 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.entity.internal.inbox.MessageIds;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.WorkflowThread;
 import io.muster.service.sharding.internal.PartClient;
@@ -80,7 +81,9 @@ final class EntityService implements ClusterEntities {
         WorkflowThread.forbid("an entity");
         SortedMap<String, String> values =
                 registry.contexts().capture(shards.node().telemetry().tracer());
-        return values.isEmpty() || !shards.awaitLevel2(shard) ? null : new CallContexts.Values(values);
+        return values.isEmpty() || !shards.awaitLevel(shard, Levels.JOBS_AND_RETRIES)
+                ? null
+                : new CallContexts.Values(values);
     }
 
     void checkOffers(EntityModel model, Class<?> api) {
@@ -177,7 +180,7 @@ final class EntityService implements ClusterEntities {
         boolean deleted = false;
         for (String group : shards.layout().groups()) {
             ShardId shard = shards.layout().locate(group, type, id);
-            shards.requireLevel2(shard, "deleting a state");
+            shards.requireLevel(shard, Levels.JOBS_AND_RETRIES, "deleting a state");
             Inboxes.Receipt receipt = shards.call(shard, new InboxCommand.DeleteState(address), shards.options());
             if (receipt.equals(Inboxes.BUSY)) {
                 throw new ServiceException(

@@ -6,6 +6,7 @@ import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.ShardId;
 import java.util.List;
 import java.util.SortedMap;
@@ -68,8 +69,9 @@ public record StoredTell(
     }
 
     private InboxCommand.Enqueue command(EntityService service, ShardId shard) {
-        CallContexts.Values values =
-                context.isEmpty() || !service.shards().awaitLevel2(shard) ? null : new CallContexts.Values(context);
+        CallContexts.Values values = context.isEmpty() || !service.shards().awaitLevel(shard, Levels.JOBS_AND_RETRIES)
+                ? null
+                : new CallContexts.Values(context);
         return new InboxCommand.Enqueue(
                 "", new InboxCommand.Call(to, method, arguments, List.of(), 0, values), delay, notBefore);
     }

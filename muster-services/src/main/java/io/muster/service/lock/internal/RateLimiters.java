@@ -112,7 +112,7 @@ final class RateLimiters {
             return Optional.empty();
         }
         refusals.remove(demand);
-        requireLevel2();
+        requireRatesLevel();
         long sent = host.nanoTime();
         RateCommand.Reserve command = new RateCommand.Reserve(
                 demand.name(), rate.permits(), rate.period().toMillis(), demand.permits(), wait.toMillis());
@@ -169,7 +169,7 @@ final class RateLimiters {
                         command.name(), limit, inUse.periodMillis(), command.permits(), command.waitMillis()));
     }
 
-    private void requireLevel2() {
+    private void requireRatesLevel() {
         if (group.level() < Levels.RATES_AND_TASKS) {
             // A node's first write raises the command level if it can. currentLevel() then lets this replica catch up.
             group.call(new TaskCommand.Tick());

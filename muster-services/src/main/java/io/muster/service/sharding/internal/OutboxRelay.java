@@ -3,6 +3,7 @@ package io.muster.service.sharding.internal;
 import io.muster.CommandRejectedException;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
 import java.time.Duration;
@@ -152,7 +153,7 @@ final class OutboxRelay {
         int size = letter.body().size();
         int from = route.splitLetter == batch.first() ? route.sentBytes : 0;
         route.sentBytes = 0;
-        if (size <= route.batchBytes || shards.local(source, ShardState::currentLevel) < 2) {
+        if (size <= route.batchBytes || shards.local(source, ShardState::currentLevel) < Levels.JOBS_AND_RETRIES) {
             return batch;
         }
         int to = Math.min(size, from + route.batchBytes);

@@ -104,24 +104,14 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         return shards.level(shard, level) >= level;
     }
 
-    /** Returns whether a shard has command level 2. This node's first calls wait some seconds for the upgrade. */
-    public boolean awaitLevel2(ShardId shard) {
-        return awaitLevel(shard, Levels.JOBS_AND_RETRIES);
-    }
-
-    /** Like {@link #awaitLevel2}, for any level. */
+    /** Returns whether a shard has a command level. This node's first calls wait some seconds for the upgrade. */
     public boolean awaitLevel(ShardId shard, int level) {
         verify(shard.group());
         awaitReadable(shard);
         return shards.awaitLevel(shard, level);
     }
 
-    /** Throws {@link ServiceException} unless a shard has command level 2, which a feature needs. */
-    public void requireLevel2(ShardId shard, String feature) {
-        requireLevel(shard, Levels.JOBS_AND_RETRIES, feature);
-    }
-
-    /** Like {@link #requireLevel2}, for any level. */
+    /** Throws {@link ServiceException} unless a shard has the command level that a feature needs. */
     public void requireLevel(ShardId shard, int level, String feature) {
         if (!awaitLevel(shard, level)) {
             throw new ServiceException(

@@ -33,7 +33,7 @@ public interface PartLogic<C, R> {
     }
 
     /** Removes what lower command levels have left behind, in the entry that raises the shard to level 4. */
-    default void reachedLevel4() {}
+    default void reachedEvictionLevel() {}
 
     /** Returns whether the work with this name, as given to {@link ShardLeader#admit}, has ended or was removed. */
     default boolean hasEnded(String work) {

@@ -97,8 +97,8 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     }
 
     /** Returns whether a release without command level 4 may have led the shard at a log time. */
-    public boolean precedesLevel4(long time) {
-        return tenure.shards().local(shard(), state -> state.precedesLevel4(time));
+    public boolean precedesEvictionLevel(long time) {
+        return tenure.shards().local(shard(), state -> state.precedesEvictionLevel(time));
     }
 
     /** Returns whether this node is shutting down. Work that fails now may have failed for that reason alone. */

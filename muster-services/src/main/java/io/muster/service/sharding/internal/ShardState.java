@@ -51,7 +51,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter recovery;
     private final Counter lastTime;
     private final Counter rewoundTo;
-    private final Counter level4Since;
+    private final Counter evictionLevelSince;
     private final Table<String, Attempts> attempts;
     private final ShardOutbox outbox;
     private final @Nullable FinishedWork finished;
@@ -84,7 +84,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.recovery = own.counter("recovery");
         this.lastTime = own.counter("last-time");
         this.rewoundTo = own.counter("rewound-to");
-        this.level4Since = own.counter("level-4-since");
+        this.evictionLevelSince = own.counter("level-4-since");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
         this.outbox = new ShardOutbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
@@ -169,8 +169,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         noticeRecovery(entry);
         if (currentLevel() >= Levels.EVICTION) {
             lastTime.set(now);
-            if (level4Since.value() == 0) {
-                level4Since.set(now);
+            if (evictionLevelSince.value() == 0) {
+                evictionLevelSince.set(now);
             }
         }
         for (ShardOutbox.Letter letter = toSelf.poll(); letter != null; letter = toSelf.poll()) {
@@ -192,7 +192,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level()));
         if (reaches4) {
             keepsResults.set(upgrade.keepsResults() ? 1 : 0);
-            parts.values().forEach(part -> part.logic.reachedLevel4());
+            parts.values().forEach(part -> part.logic.reachedEvictionLevel());
         }
     }
 
@@ -236,8 +236,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     }
 
     /** Returns whether a release without command level 4 may have led this shard at a log time. */
-    boolean precedesLevel4(long time) {
-        return level4Since.value() == 0 || time + tables.clock().lead() < level4Since.value();
+    boolean precedesEvictionLevel(long time) {
+        return evictionLevelSince.value() == 0 || time + tables.clock().lead() < evictionLevelSince.value();
     }
 
     /** Returns the lower bound of all numbers that this shard issues and other shards see. Each recovery raises it. */

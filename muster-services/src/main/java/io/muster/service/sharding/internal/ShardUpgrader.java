@@ -48,18 +48,18 @@ final class ShardUpgrader {
      * higher levels do not delay the shard's work.
      */
     private int reachable(ShardTenure tenure, int current) {
-        boolean level2 = current >= Levels.JOBS_AND_RETRIES
+        boolean atJobsLevel = current >= Levels.JOBS_AND_RETRIES
                 || excludesOldMembers(tenure)
                 || allConfirm(Levels.JOBS_AND_RETRIES, MemberLevels.WAIT);
-        if (level2 && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
+        if (atJobsLevel && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
             return ShardState.LEVEL;
         }
-        if (level2 && current < Levels.KEPT_FAILURES && allConfirm(Levels.KEPT_FAILURES, Duration.ZERO)) {
+        if (atJobsLevel && current < Levels.KEPT_FAILURES && allConfirm(Levels.KEPT_FAILURES, Duration.ZERO)) {
             return Levels.KEPT_FAILURES;
         }
-        return level2 && current < Levels.EVICTION && allConfirm(Levels.EVICTION, Duration.ZERO)
+        return atJobsLevel && current < Levels.EVICTION && allConfirm(Levels.EVICTION, Duration.ZERO)
                 ? Levels.EVICTION
-                : level2 ? Levels.JOBS_AND_RETRIES : 1;
+                : atJobsLevel ? Levels.JOBS_AND_RETRIES : 1;
     }
 
     /**

@@ -172,7 +172,7 @@ final class Shards {
      * older release.
      */
     boolean awaitsUpgrade(ShardId id) {
-        if (peek(id, ShardState::currentLevel, 2) >= 2 || !recovered(id)) {
+        if (peek(id, ShardState::currentLevel, Levels.RECOVERIES) >= Levels.RECOVERIES || !recovered(id)) {
             return false;
         }
         long deadline = upgradeDeadlines.computeIfAbsent(id, first -> Waits.deadline(node.host(), UPGRADE_WAIT));

@@ -6,6 +6,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.problems.Findings;
@@ -123,7 +124,7 @@ public final class StoredScheduleClient implements StoredSchedules {
                     + "' is not a name for a stored schedule: use at most " + NAME_MAX + " characters");
         }
         ShardId shard = client.layout().locate(ShardId.DEFAULT_GROUP, SHARD_TYPE, name);
-        client.requireLevel2(shard, FEATURE);
+        client.requireLevel(shard, Levels.JOBS_AND_RETRIES, FEATURE);
         return shard;
     }
 

@@ -174,7 +174,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     @Override
     public void cancelOnce(WorkflowInfo info, WorkflowSearch search) {
         if (!client.awaitLevel(shard(), Levels.EVICTION)) {
-            cancelBelowLevel4(info);
+            cancelBelowEvictionLevel(info);
             return;
         }
         Deque<RunKey> line = new ArrayDeque<>(List.of(key));
@@ -204,7 +204,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
                         new JournalQueries.Candidate(parent.serial(), search));
     }
 
-    private void cancelBelowLevel4(WorkflowInfo info) {
+    private void cancelBelowEvictionLevel(WorkflowInfo info) {
         if (BulkActions.isChild(info)) {
             throw Refusals.unfit(
                     key.type(),
@@ -220,7 +220,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
     @Override
     public void restart() {
         WorkflowType code = engine.catalog().workflow(key.type());
-        client.requireLevel2(shard(), "restart");
+        client.requireLevel(shard(), Levels.JOBS_AND_RETRIES, "restart");
         engine.room().forReopening(shard(), key);
         engine.call(
                 key,
@@ -230,7 +230,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
 
     @Override
     public void delete() {
-        client.requireLevel2(shard(), "delete");
+        client.requireLevel(shard(), Levels.JOBS_AND_RETRIES, "delete");
         client.deletions().mark(shard(), key.type(), key.key());
         engine.call(key, new JournalCommand.Delete(key));
     }
@@ -253,7 +253,7 @@ record JournalExecution(JournalEngine engine, PartClient<JournalState, JournalCo
             throws InterruptedException {
         ShardId shard = shard();
         String id = request.idempotencyKey();
-        client.requireLevel2(shard, "a request");
+        client.requireLevel(shard, Levels.JOBS_AND_RETRIES, "a request");
         long deadline = Waits.deadline(client.node().host(), limit);
         JournalQueries.Standing standing = standing(id);
         Attachments.Request known = standing.request();

@@ -78,8 +78,9 @@ final class JournalStarter {
                 || !launch.options().isDefault()
                 || type.job()
                 || !stored.options().queue().isEmpty()) {
-            client.requireLevel2(
+            client.requireLevel(
                     engine.shard(key),
+                    Levels.JOBS_AND_RETRIES,
                     signal != null ? "signalWithStart" : type.job() ? "a job" : "a start with options");
         }
         WorkflowEngine.Launched signalled = signal == null ? null : signalExisting(key, signal);
@@ -179,17 +180,19 @@ final class JournalStarter {
         checkRoom(start, key.key());
         // Below command level 2 the call context is left out instead of failing the start. An older member would drop
         // it.
-        boolean level2 =
-                launch.context().isEmpty() ? client.level(shard) >= Levels.JOBS_AND_RETRIES : client.awaitLevel2(shard);
-        boolean absent = !level2 && client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
+        boolean atJobsLevel = launch.context().isEmpty()
+                ? client.level(shard) >= Levels.JOBS_AND_RETRIES
+                : client.awaitLevel(shard, Levels.JOBS_AND_RETRIES);
+        boolean absent = !atJobsLevel && client.read(shard, Consistency.LOCAL, JournalQueries.FIND, key) == null;
         String once = launch.idempotencyKey();
         JournalReply reply = engine.call(
                 key,
                 shard,
-                JournalCommand.Start.of(key, forShard(shard, start), level2 ? launch(start, launch.signal()) : null),
+                JournalCommand.Start.of(
+                        key, forShard(shard, start), atJobsLevel ? launch(start, launch.signal()) : null),
                 once == null ? client.options() : client.options().withIdempotencyKey(once));
         UUID runId = Objects.requireNonNull(reply.runId());
-        engine.telemetry().linkStart(key, runId, level2 ? launch.context() : Map.of());
+        engine.telemetry().linkStart(key, runId, atJobsLevel ? launch.context() : Map.of());
         return new WorkflowEngine.Launched(runId.toString(), reply.created() || absent);
     }
 
@@ -280,7 +283,8 @@ final class JournalStarter {
 
     private void checkRoom(Map<ShardId, ArrayDeque<Batch>> batches, List<StoredStart> starts) {
         batches.forEach((shard, ofShard) -> {
-            client.requireLevel2(shard, starts.getFirst().job() ? "a job" : "startAll");
+            client.requireLevel(
+                    shard, Levels.JOBS_AND_RETRIES, starts.getFirst().job() ? "a job" : "startAll");
             sensitive.reportTo(shard);
             engine.room()
                     .forStart(

@@ -68,7 +68,7 @@ final class RetryInspection {
     }
 
     RetryInspection inspect() {
-        client.requireLevel2(engine.shard(root), "retry");
+        client.requireLevel(engine.shard(root), Levels.JOBS_AND_RETRIES, "retry");
         JournalTables.Copy copy = read(root);
         if (copy == null) {
             throw engine.missing(root);
@@ -85,7 +85,7 @@ final class RetryInspection {
             }
             return this;
         }
-        if (needsLevel4(copy.execution(), plan)) {
+        if (needsEvictionLevel(copy.execution(), plan)) {
             client.requireLevel(engine.shard(root), Levels.EVICTION, "a retry that repeats no effect of " + root);
         } else if (!client.awaitLevel(engine.shard(root), Levels.EVICTION)) {
             explanations.clear();
@@ -103,7 +103,7 @@ final class RetryInspection {
      * Returns whether a retry needs command level 4. Lower levels give new idempotency keys to all steps that run
      * again, and wait neither for children nor for schedules.
      */
-    private boolean needsLevel4(Execution run, RetryPlan plan) {
+    private boolean needsEvictionLevel(Execution run, RetryPlan plan) {
         ScheduleRef schedule = run.extras().given().schedule();
         return (schedule != null && schedule.waits() && run.state().closed())
                 || plan.tail() != null

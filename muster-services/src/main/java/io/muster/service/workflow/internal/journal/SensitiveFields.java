@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal;
 
 import io.muster.Consistency;
+import io.muster.service.internal.Levels;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
 import io.muster.service.workflow.internal.journal.state.JournalCommand;
@@ -36,7 +37,7 @@ public final class SensitiveFields {
     }
 
     void reportTo(ShardId shard) {
-        if (known.size() > reported.getOrDefault(shard, 0) && client.awaitLevel2(shard)) {
+        if (known.size() > reported.getOrDefault(shard, 0) && client.awaitLevel(shard, Levels.JOBS_AND_RETRIES)) {
             List<String> fields = List.copyOf(known);
             JournalQueries.Fields recorded = client.read(shard, Consistency.LOCAL, JournalQueries.SENSITIVE, true);
             missing(fields, Objects.requireNonNull(recorded).fields())

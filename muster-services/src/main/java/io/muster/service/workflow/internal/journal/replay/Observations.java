@@ -104,10 +104,10 @@ final class Observations {
      *     unless the code has started an activity or child since
      * @param calls the number of steps that the code has made
      */
-    Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls, boolean atLevel4) {
+    Extras.@Nullable RetryPoint retryPoint(int causeSlot, int calls, boolean atEvictionLevel) {
         int failed = causeSlot >= 0 ? causeSlot : lastEffect < lastFailureSeenAt ? lastFailure : -1;
         int seen = failed < 0 ? calls : seenAt.getOrDefault(failed, lastFailureSeenAt);
-        return point(failed, seen, atLevel4 ? Integer.MAX_VALUE : Extras.RetryPoint.LISTED_MAX);
+        return point(failed, seen, atEvictionLevel ? Integer.MAX_VALUE : Extras.RetryPoint.LISTED_MAX);
     }
 
     private Extras.@Nullable RetryPoint point(int failed, int seen, int max) {

@@ -45,7 +45,7 @@ public abstract class ReplaySteps implements Steps {
     private final Map<String, String> context;
     private final Observations observations = new Observations();
     private final UndoneSteps undone = new UndoneSteps();
-    private final LongPredicate precedesLevel4;
+    private final LongPredicate precedesEvictionLevel;
     /** The step at which the previous replay stopped, or -1. {@code replaying} turns false when the code awaits it. */
     private final int resumesAt;
 
@@ -63,8 +63,8 @@ public abstract class ReplaySteps implements Steps {
     private @Nullable Unreadable unreadable;
     private Ending.@Nullable Parked parked;
 
-    protected ReplaySteps(WorkflowType workflow, RunKey key, Execution execution, LongPredicate precedesLevel4) {
-        this.precedesLevel4 = precedesLevel4;
+    protected ReplaySteps(WorkflowType workflow, RunKey key, Execution execution, LongPredicate precedesEvictionLevel) {
+        this.precedesEvictionLevel = precedesEvictionLevel;
         this.workflow = workflow;
         this.run = execution.origin().run(key);
         this.input = Objects.requireNonNull(execution.runInput(), "the run has no input");
@@ -492,7 +492,7 @@ public abstract class ReplaySteps implements Steps {
                 && last.phase() == Slot.Phase.FAILED
                 && made != null
                 && !made.madeBy(workflow)
-                && precedesLevel4.test(last.time());
+                && precedesEvictionLevel.test(last.time());
     }
 
     @Override

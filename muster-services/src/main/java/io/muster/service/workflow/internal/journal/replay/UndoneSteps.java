@@ -104,12 +104,12 @@ final class UndoneSteps {
     }
 
     /** Returns what the compensations have undone so far. {@code firstSlot} is the position of their first step. */
-    Extras.Compensations report(int firstSlot, boolean atLevel4) {
+    Extras.Compensations report(int firstSlot, boolean atEvictionLevel) {
         return new Extras.Compensations(
                 firstSlot,
                 Math.min(undoneFrom, firstSlot),
-                atLevel4 ? Bytes.of(undone.toByteArray()) : null,
-                atLevel4 ? targets.size() : 0);
+                atEvictionLevel ? Bytes.of(undone.toByteArray()) : null,
+                atEvictionLevel ? targets.size() : 0);
     }
 
     /** Returns whether the code has registered as many compensations as when the recorded ones began. */

@@ -360,12 +360,12 @@ public final class ClosedRuns extends Rows {
     protected void load(Unpacker in) {
         for (int left = in.array(); left > 0; left--) {
             Row row = Objects.requireNonNull(ROWS.read(in));
-            add(row, row.listing() != null ? row.listing() : listingOfLevel1(row));
+            add(row, row.listing() != null ? row.listing() : listingOfFirstLevel(row));
         }
         in.end();
     }
 
-    private static Listing listingOfLevel1(Row row) {
+    private static Listing listingOfFirstLevel(Row row) {
         Execution run =
                 Objects.requireNonNull(BODIES.decode(row.body().array())).execution();
         return new Listing(run.origin().started(), Collections.emptySortedMap());

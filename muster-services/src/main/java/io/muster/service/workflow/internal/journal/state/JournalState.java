@@ -73,7 +73,7 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     }
 
     @Override
-    public void reachedLevel4() {
+    public void reachedEvictionLevel() {
         tables.attachments.removeOrphans(tables);
     }
 

@@ -242,10 +242,10 @@ public final class RetryPlan {
      * Returns the round of each position without a row. An activity may have taken effect there, so it keeps the
      * idempotency key of that round.
      */
-    SortedMap<Integer, Integer> inFlight(boolean atLevel4) {
-        int before = atLevel4 && !anew ? run.ownSteps() : chosen >= 0 ? chosen : point.calls();
+    SortedMap<Integer, Integer> inFlight(boolean atEvictionLevel) {
+        int before = atEvictionLevel && !anew ? run.ownSteps() : chosen >= 0 ? chosen : point.calls();
         SortedMap<Integer, Integer> rounds = new TreeMap<>();
-        for (int slot = 0; (atLevel4 || run.state() == WorkflowState.PARKED) && slot < before; slot++) {
+        for (int slot = 0; (atEvictionLevel || run.state() == WorkflowState.PARKED) && slot < before; slot++) {
             if (row(slot) == null) {
                 rounds.put(slot, run.extras().roundOf(slot));
             }

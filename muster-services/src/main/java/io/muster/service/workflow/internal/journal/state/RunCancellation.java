@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 
@@ -17,17 +18,25 @@ record RunCancellation(RunEdit run) {
                 || run.tickets().awaitsFirstPermit()) {
             run.cancel = Execution.Cancel.DELIVERED;
             new RunEnding(run).close(WorkflowState.CANCELLED, Bytes.EMPTY, "cancelled before it began");
-        } else if (run.atLevel2() && run.state == WorkflowState.PARKED && !run.compensating && run.retry < 0) {
+        } else if (run.hasLevel(Levels.JOBS_AND_RETRIES)
+                && run.state == WorkflowState.PARKED
+                && !run.compensating
+                && run.retry < 0) {
             run.cancel = Execution.Cancel.REQUESTED;
             run.resume();
-        } else if (run.atLevel4() && run.state == WorkflowState.PARKED && run.compensating && run.retry < 0) {
+        } else if (run.hasLevel(Levels.EVICTION)
+                && run.state == WorkflowState.PARKED
+                && run.compensating
+                && run.retry < 0) {
             // Forces the cancellation, as the replay may stop again before it reaches the unfinished compensations.
             run.cancel = Execution.Cancel.FORCED;
             run.resume();
         } else if (run.cancel == Execution.Cancel.NONE) {
             run.cancel = Execution.Cancel.REQUESTED;
             cancelWait();
-        } else if (run.atLevel2() && run.cancel == Execution.Cancel.DELIVERED && !run.compensating) {
+        } else if (run.hasLevel(Levels.JOBS_AND_RETRIES)
+                && run.cancel == Execution.Cancel.DELIVERED
+                && !run.compensating) {
             run.context.wakeWorker(new Notice.CancelledAgain(run.key));
             run.cancel = Execution.Cancel.REQUESTED;
             cancelWait();

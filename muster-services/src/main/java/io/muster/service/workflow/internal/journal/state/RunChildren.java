@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import java.util.Collections;
@@ -33,7 +34,7 @@ record RunChildren(RunEdit run) {
             formerEnded(child);
         }
         Slot row = run.slot(child.slot());
-        if (row != null && !row.done() && (!run.atLevel2() || row.awaits(child.child()))) {
+        if (row != null && !row.done() && (!run.hasLevel(Levels.JOBS_AND_RETRIES) || row.awaits(child.child()))) {
             Slot.Phase phase = child.fault() == null ? Slot.Phase.OK : Slot.Phase.FAILED;
             if (row.mark() == Slot.Mark.RECALLED) {
                 recalled(child, row);

@@ -85,17 +85,13 @@ final class RunEdit {
         extras = before.extras();
     }
 
-    /** Returns whether the shard has reached command level 2. Entries of level 1 must keep their original effect. */
-    boolean atLevel2() {
-        return context.level() >= Levels.JOBS_AND_RETRIES;
+    /** Returns whether the shard has reached a command level. Entries below it must keep their original effect. */
+    boolean hasLevel(int level) {
+        return context.level() >= level;
     }
 
     long logTime() {
         return now + tables.clock.lead();
-    }
-
-    boolean atLevel4() {
-        return context.level() >= Levels.EVICTION;
     }
 
     /** Returns the row as it is now. */
@@ -129,7 +125,7 @@ final class RunEdit {
 
     void save() {
         tickets().settle(before.serial());
-        if (atLevel4() && (state.closed() || origin.serial() != before.serial())) {
+        if (hasLevel(Levels.EVICTION) && (state.closed() || origin.serial() != before.serial())) {
             context.settled(Long.toString(before.serial()));
         }
         Execution after = row();
@@ -167,7 +163,7 @@ final class RunEdit {
     void put(int slot, Slot given) {
         Slot old = slot(slot);
         Slot row = lacksRoom(old, given) ? withoutResult(given) : given;
-        if (atLevel2() && row.trace() == null) {
+        if (hasLevel(Levels.JOBS_AND_RETRIES) && row.trace() == null) {
             row = row.traced(traceOf(slot, old));
         }
         if (row.phase() == Slot.Phase.OK && tables.attachments.checkpoints.size() > 0) {
@@ -200,7 +196,7 @@ final class RunEdit {
      * suffice, because parallel steps all pass it before their results arrive.
      */
     private boolean lacksRoom(@Nullable Slot old, Slot row) {
-        return atLevel2()
+        return hasLevel(Levels.JOBS_AND_RETRIES)
                 && row.phase() == Slot.Phase.OK
                 && (row.kind() == HistoryEntry.Kind.ACTIVITY || row.kind() == HistoryEntry.Kind.CHILD)
                 && (old == null || !old.done())
@@ -269,9 +265,9 @@ final class RunEdit {
         if (row.kind() == HistoryEntry.Kind.CHILD && !row.done()) {
             RunKey child = childKey(slot, row);
             // An operator may have cancelled the child too, and a second cancellation would end its cleanup.
-            boolean first = atLevel4() && row.mark() != Slot.Mark.CANCEL_SENT;
+            boolean first = hasLevel(Levels.EVICTION) && row.mark() != Slot.Mark.CANCEL_SENT;
             sendTo(child, first ? new JournalCommand.CancelOnce(child) : new JournalCommand.Cancel(child));
-            if (atLevel2()) {
+            if (hasLevel(Levels.JOBS_AND_RETRIES)) {
                 move(slot, row.marked(Slot.Mark.CANCEL_SENT), row.phase(), row.value(), row.fault());
             }
         }
@@ -341,7 +337,7 @@ final class RunEdit {
         if (state != WorkflowState.PARKED) {
             return;
         }
-        if (atLevel2() && cancel.pending() && !compensating && retry < 0) {
+        if (hasLevel(Levels.JOBS_AND_RETRIES) && cancel.pending() && !compensating && retry < 0) {
             cancel = Execution.Cancel.FORCED;
             await = null;
         }

@@ -32,7 +32,7 @@ record RunEnding(RunEdit run) {
     }
 
     void end(JournalCommand.End end) {
-        boolean mayContinue = run.atLevel2() && end.state() != WorkflowState.CANCELLED;
+        boolean mayContinue = run.hasLevel(Levels.JOBS_AND_RETRIES) && end.state() != WorkflowState.CANCELLED;
         if (!mayContinue || !deliverLateSignal()) {
             run.fault = end.fault();
             run.rejected = end.rejected();
@@ -98,7 +98,7 @@ record RunEnding(RunEdit run) {
 
     /** Keeps the first input, because a repeated start is compared with it and a restart uses it. */
     private void keepFirstInput() {
-        if (run.atLevel2() && run.origin.generation() == 0) {
+        if (run.hasLevel(Levels.JOBS_AND_RETRIES) && run.origin.generation() == 0) {
             run.firstInput = run.origin.spec().input();
         }
     }
@@ -118,11 +118,13 @@ record RunEnding(RunEdit run) {
         endOpenSteps();
         keepFirstInput();
         List<String> unread = run.signals.names();
-        run.unreadAtEnd = run.atLevel2() && !unread.isEmpty() ? run.signals.oldest(UNREAD_BYTES_MAX) : List.of();
+        run.unreadAtEnd = run.hasLevel(Levels.JOBS_AND_RETRIES) && !unread.isEmpty()
+                ? run.signals.oldest(UNREAD_BYTES_MAX)
+                : List.of();
         if (!unread.isEmpty()) {
             run.signals.clear();
         }
-        endRun(run.atLevel4() && end != WorkflowState.COMPLETED);
+        endRun(run.hasLevel(Levels.EVICTION) && end != WorkflowState.COMPLETED);
         run.state = end;
         run.result = value;
         long deadline = run.extras.given().deadline();
@@ -131,15 +133,15 @@ record RunEnding(RunEdit run) {
         run.tables.followUps.ended(run, late);
         Origin.Parent parent = run.origin.parent();
         if (parent != null) {
-            run.context.send(parent.shard(), run.row().endFor(parent, run.key, run.atLevel2()));
+            run.context.send(parent.shard(), run.row().endFor(parent, run.key, run.hasLevel(Levels.JOBS_AND_RETRIES)));
         }
         ScheduleRef schedule = run.extras.given().schedule();
         if (schedule != null) {
             run.tables.schedules.ended(schedule, run.key, run.context);
         }
-        run.stall = run.atLevel2() ? WorkflowMonitor.describeUnread(unread) : "";
+        run.stall = run.hasLevel(Levels.JOBS_AND_RETRIES) ? WorkflowMonitor.describeUnread(unread) : "";
         run.origin = run.origin.withInput(
-                run.atLevel2() && run.origin.generation() > 0
+                run.hasLevel(Levels.JOBS_AND_RETRIES) && run.origin.generation() > 0
                         ? run.origin.spec().input()
                         : Bytes.EMPTY,
                 null);

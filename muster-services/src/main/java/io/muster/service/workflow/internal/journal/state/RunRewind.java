@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowState;
 import java.util.ArrayList;
@@ -44,18 +45,21 @@ record RunRewind(RunEdit run) {
         SortedMap<Integer, Slot> children = new TreeMap<>();
         for (int slot : again) {
             Slot row = run.slot(slot);
-            if (!run.atLevel4() && slot < plan.cutAt() && row != null && row.kind() == HistoryEntry.Kind.CHILD) {
+            if (!run.hasLevel(Levels.EVICTION)
+                    && slot < plan.cutAt()
+                    && row != null
+                    && row.kind() == HistoryEntry.Kind.CHILD) {
                 children.put(slot, row);
             }
         }
-        if (run.atLevel4()) {
+        if (run.hasLevel(Levels.EVICTION)) {
             keep(plan.unreached());
             plan.effectsTakenOut().forEach(step -> run.tables.attachments.former.put(run.key, step));
         }
         replace(again, was);
         run.origin = run.origin.withInput(Objects.requireNonNull(was.runInput()), run.origin.parent());
         run.firstInput = run.origin.generation() == 0 ? null : run.firstInput;
-        begin(plan.inFlight(run.atLevel4()), run.atLevel4() ? plan.tail() : null);
+        begin(plan.inFlight(run.hasLevel(Levels.EVICTION)), run.hasLevel(Levels.EVICTION) ? plan.tail() : null);
         children.forEach(this::recall);
     }
 
@@ -94,9 +98,9 @@ record RunRewind(RunEdit run) {
     /** Begins a new run with the first input; {@code version} is 0 to keep that of the execution. */
     void restart(int version) {
         Execution was = run.row();
-        List<FormerSteps.Step> children = run.atLevel4() ? childrenThatMayRun(was) : List.of();
+        List<FormerSteps.Step> children = run.hasLevel(Levels.EVICTION) ? childrenThatMayRun(was) : List.of();
         replace(IntStream.range(0, run.length).boxed().toList(), was);
-        if (run.atLevel4()) {
+        if (run.hasLevel(Levels.EVICTION)) {
             run.tables.attachments.removeCheckpoints(was.serial());
         }
         Attachments.Annex annex = run.tables.attachments.annex(run.key);
@@ -221,7 +225,7 @@ record RunRewind(RunEdit run) {
         }
         ScheduleRef schedule = run.extras.given().schedule();
         // Only a closed execution must ask its schedule for a new turn. A parked one has kept its turn.
-        if (run.atLevel4() && schedule != null && wasClosed) {
+        if (run.hasLevel(Levels.EVICTION) && schedule != null && wasClosed) {
             run.extras = run.extras.withTurn(new ScheduleRef(schedule.shard(), schedule.name(), true), true);
             run.tables.schedules.requestTurn(schedule, run.key, run.extras.round(), run.context);
             holdBack("its turn in the schedule '" + schedule.name() + "'");

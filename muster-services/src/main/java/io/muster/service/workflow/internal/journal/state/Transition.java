@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.stalls.Outcomes;
 import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.workflow.HistoryEntry;
@@ -166,12 +167,14 @@ record Transition(RunEdit run) {
                         attempt.arguments(),
                         0,
                         null,
-                        run.atLevel2()
+                        run.hasLevel(Levels.JOBS_AND_RETRIES)
                                 ? run.traceOf(attempt.slot(), old).after(old, attempt.timing(), run.now)
                                 : null));
         if (thrown != null) {
             run.failure = attemptAt(attempt.attempt(), attempt.name()) + thrown.text();
-        } else if (run.atLevel2() && old != null && run.failure.startsWith(attemptAt(old.attempts(), old.name()))) {
+        } else if (run.hasLevel(Levels.JOBS_AND_RETRIES)
+                && old != null
+                && run.failure.startsWith(attemptAt(old.attempts(), old.name()))) {
             run.failure = "";
         }
         if (phase == Slot.Phase.BACKOFF) {
@@ -198,7 +201,8 @@ record Transition(RunEdit run) {
 
     private void schedule(JournalCommand.Schedule step) {
         int slot = step.slot();
-        boolean timedSignal = run.atLevel2() && step.kind() == HistoryEntry.Kind.SIGNAL && step.limit() >= 0;
+        boolean timedSignal =
+                run.hasLevel(Levels.JOBS_AND_RETRIES) && step.kind() == HistoryEntry.Kind.SIGNAL && step.limit() >= 0;
         Slot row = run.pending(step.kind(), step.name(), step.value(), null, timedSignal ? run.now + step.limit() : 0);
         run.put(slot, row);
         if (step.kind() == HistoryEntry.Kind.CANCEL) {
@@ -235,7 +239,7 @@ record Transition(RunEdit run) {
         } else if (limit == 0) {
             fire(slot);
         }
-        if (run.atLevel2() && row.kind() == HistoryEntry.Kind.SIGNAL && run.done(slot)) {
+        if (run.hasLevel(Levels.JOBS_AND_RETRIES) && row.kind() == HistoryEntry.Kind.SIGNAL && run.done(slot)) {
             run.put(slot, run.tables.slots.require(run.at(slot)).marked(Slot.Mark.IMMEDIATE));
         }
     }
@@ -288,7 +292,7 @@ record Transition(RunEdit run) {
             return;
         }
         run.await = new Execution.Await(wait.slot(), wait.mode());
-        run.lastWait = run.atLevel2() ? wait.slot() + 1 : 0;
+        run.lastWait = run.hasLevel(Levels.JOBS_AND_RETRIES) ? wait.slot() + 1 : 0;
         if (!wait.busy() && run.tables.due(run.origin.serial()).isEmpty()) {
             run.state = WorkflowState.WAITING;
         }

@@ -94,7 +94,7 @@ final class LiveSteps extends ReplaySteps {
             Execution execution,
             RunWriter writer,
             Wakeup wakeup) {
-        super(workflow, key, execution, worker.leader()::precedesLevel4);
+        super(workflow, key, execution, worker.leader()::precedesEvictionLevel);
         this.worker = worker;
         this.leader = worker.leader();
         this.host = leader.node().host();
