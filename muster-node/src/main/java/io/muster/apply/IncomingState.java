@@ -1,6 +1,6 @@
 package io.muster.apply;
 
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.raft.Payload;
 import io.muster.release.ChunkBuffer;
 import io.muster.release.ReleaseEntry;
@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * into the handler. Confined to the {@link ReleaseTracker}, which clears it when the switch ends.
  */
 final class IncomingState {
-    private final List<Payload> baseline = new ArrayList<>();
+    private final List<Payload> precopyChunks = new ArrayList<>();
     private final List<Payload> base = new ArrayList<>();
     private final List<Payload> firstState = new ArrayList<>();
     private final ReplicatedState state;
     private Runnable onProgress = () -> {};
-    private StateTakeover.@Nullable Copy copy;
+    private StateTakeover.@Nullable LoadedPrecopy precopy;
     private StateTakeover.@Nullable Outcome loaded;
-    private boolean copyFailed;
+    private boolean precopyFailed;
 
     IncomingState(ReplicatedState state) {
         this.state = state;
@@ -38,7 +38,7 @@ final class IncomingState {
 
     /** Adds a chunk that the ledger has accepted. {@code pending} is null during a preparation. */
     void add(ReleaseEntry.Chunk chunk, @Nullable Switch pending) {
-        List<Payload> received = pending == null ? baseline : chunk.seal() == pending.seal() ? base : firstState;
+        List<Payload> received = pending == null ? precopyChunks : chunk.seal() == pending.seal() ? base : firstState;
         if (chunk.offset() == 0) {
             received.clear();
         }
@@ -50,19 +50,19 @@ final class IncomingState {
         return loaded;
     }
 
-    /** Returns whether the handler has got the baseline. */
-    boolean hasCopy() {
-        return copy != null;
+    /** Returns whether the handler has got the precopy. */
+    boolean hasPrecopy() {
+        return precopy != null;
     }
 
-    /** Returns whether a baseline, or a base on top of one, has ever failed to load. */
-    boolean hasCopyFailed() {
-        return copyFailed;
+    /** Returns whether a precopy, or a base on top of one, has ever failed to load. */
+    boolean hasPrecopyFailed() {
+        return precopyFailed;
     }
 
-    /** Records that something else has overwritten the baseline in the handler. */
-    void forgetCopy() {
-        copy = null;
+    /** Records that something else has overwritten the precopy in the handler. */
+    void forgetPrecopy() {
+        precopy = null;
     }
 
     void dropBase() {
@@ -71,18 +71,18 @@ final class IncomingState {
         loaded = null;
     }
 
-    void dropBaseline() {
-        baseline.clear();
-        copy = null;
+    void dropPrecopy() {
+        precopyChunks.clear();
+        precopy = null;
     }
 
-    void loadCopy() {
-        // If the sending replica has no baseline, it sends a single byte, and the whole state later.
-        boolean empty = baseline.size() == 1 && baseline.getFirst().size() == 1;
-        copy = empty
-                ? new StateTakeover.Copy(Baseline.Action::run, List.of())
-                : takeover(List.of()).loadCopy(ChunkBuffer.read(baseline, onProgress));
-        copyFailed |= copy == null;
+    void loadPrecopy() {
+        // If the sending replica has no precopy, it sends a single byte, and the whole state later.
+        boolean empty = precopyChunks.size() == 1 && precopyChunks.getFirst().size() == 1;
+        precopy = empty
+                ? new StateTakeover.LoadedPrecopy(Precopy.Action::run, List.of())
+                : takeover(List.of()).loadPrecopy(ChunkBuffer.read(precopyChunks, onProgress));
+        precopyFailed |= precopy == null;
     }
 
     /** Loads the base. {@code unused} tells whether this node is a replica of a group that has had no command. */
@@ -94,12 +94,12 @@ final class IncomingState {
                     state, new Trial(pending.seal(), null, List.of(), 0, Trial.Pause.UNKNOWN));
             return;
         }
-        if (ledger.preparation() != null && copy == null) {
-            loadCopy();
+        if (ledger.preparation() != null && precopy == null) {
+            loadPrecopy();
         }
         loaded = takeover(ledger.stage() == SwitchStage.HAS_BOTH ? firstState : List.of())
-                .load(baseReader(), pending, copy, purpose);
-        copyFailed |= copy != null && loaded.tables() == null;
+                .load(baseReader(), pending, precopy, purpose);
+        precopyFailed |= precopy != null && loaded.tables() == null;
     }
 
     /** Loads the base again as it is, which undoes its migrations. */

@@ -40,7 +40,7 @@ final class OpenVoids {
         VoidDecision decision = VoidDecision.of(entry);
         long first = decision == null ? 0 : decision.content().first();
         if (decision != null
-                && releases.isReplica()
+                && releases.runsActiveRelease()
                 && releases.ledger().opened() < first
                 && !open.contains(decision)) {
             throw new WriteFailedException(

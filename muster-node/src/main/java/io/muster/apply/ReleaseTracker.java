@@ -36,7 +36,7 @@ public final class ReleaseTracker {
     // contains the state at the seal.
     private ReleaseLedger atSeal = ReleaseLedger.EMPTY;
     private long lastCommand;
-    private boolean replica = true;
+    private boolean runsActiveRelease = true;
     private @Nullable StandIn standIn;
     private @Nullable Trial trial;
     private long prepared;
@@ -64,8 +64,8 @@ public final class ReleaseTracker {
     }
 
     /** Returns whether the handler holds the state and applies commands. Otherwise this node is on standby. */
-    public boolean isReplica() {
-        return replica;
+    public boolean runsActiveRelease() {
+        return runsActiveRelease;
     }
 
     /** Returns the index of the last entry that may have changed the application's state, or 0. */
@@ -84,14 +84,14 @@ public final class ReleaseTracker {
         return trial;
     }
 
-    /** Returns the index of the last preparation whose baseline this standby has loaded, or has failed to load. */
+    /** Returns the index of the last preparation whose precopy this standby has loaded, or has failed to load. */
     public long prepared() {
         return prepared;
     }
 
-    /** Returns whether this node's code has failed to load a baseline, so that the next switch must not use one. */
-    public boolean copyFails() {
-        return incoming.hasCopyFailed();
+    /** Returns whether this node's code has failed to load a precopy, so that the next switch must not use one. */
+    public boolean precopyFails() {
+        return incoming.hasPrecopyFailed();
     }
 
     /** Sets a listener that is called repeatedly while a base is loaded, which can take long. */
@@ -116,9 +116,9 @@ public final class ReleaseTracker {
      * replica's state or a base.
      */
     public boolean takeHandler() {
-        boolean free = !replica && incoming.loaded() == null;
+        boolean free = !runsActiveRelease && incoming.loaded() == null;
         if (free) {
-            incoming.forgetCopy();
+            incoming.forgetPrecopy();
         }
         return free;
     }
@@ -143,7 +143,7 @@ public final class ReleaseTracker {
     /** Makes the state treat this node's code as that of another release. Call it before anything is loaded. */
     public void standIn(StandIn order) {
         standIn = order;
-        replica = order.opened == 0;
+        runsActiveRelease = order.opened == 0;
     }
 
     private boolean runs(long release) {
@@ -193,7 +193,7 @@ public final class ReleaseTracker {
         if (entry.kind() == EntryKind.COMMAND) {
             lastCommand = entry.index();
         }
-        return replica ? null : Applied.unseen(entry);
+        return runsActiveRelease ? null : Applied.unseen(entry);
     }
 
     private void noteInternal(Entry entry) {
@@ -228,7 +228,7 @@ public final class ReleaseTracker {
             collect(chunk);
         }
         if (ledger.preparation() == null) {
-            incoming.dropBaseline();
+            incoming.dropPrecopy();
         }
     }
 
@@ -241,7 +241,7 @@ public final class ReleaseTracker {
         incoming.add(chunk, pending);
         SwitchStage stage = ledger.stage();
         if (stage == SwitchStage.PREPARED) {
-            incoming.loadCopy();
+            incoming.loadPrecopy();
             prepared = chunk.seal();
         } else if (stage == SwitchStage.HAS_BOTH || (stage == SwitchStage.HAS_BASE && !needsFirstState())) {
             loadBase(Objects.requireNonNull(pending));
@@ -254,7 +254,7 @@ public final class ReleaseTracker {
 
     private void loadBase(Switch pending) {
         if (incoming.loaded() == null) {
-            incoming.loadBase(ledger, replica && standIn == null && pending.lastCommand() == 0, purpose());
+            incoming.loadBase(ledger, runsActiveRelease && standIn == null && pending.lastCommand() == 0, purpose());
         }
     }
 
@@ -262,20 +262,20 @@ public final class ReleaseTracker {
         boolean opens = ledger.opened() > ended.seal();
         StateTakeover.Outcome loaded = standIn != null && ledger.opened() < standIn.opened ? null : incoming.loaded();
         if (opens) {
-            replica = loaded != null;
+            runsActiveRelease = loaded != null;
             lastCommand = ledger.opened();
             trial = standIn != null && loaded != null ? loaded.trial() : null;
             if (loaded != null) {
                 state.continueFrom(tablesOf(loaded), ended, ledger.recovery());
             }
-        } else if (replica) {
+        } else if (runsActiveRelease) {
             if (loaded != null) {
-                // Only in the first switch does a replica load a base.
+                // Only in the first switch does a node that applies commands load a base.
                 incoming.undoMigrations();
             }
             state.resumeAfter(ended.seal(), ledger.recovery());
-        } else if (loaded != null && (!incoming.hasCopy() || loaded.tables() != null)) {
-            // A base that failed to load on top of a baseline is not recorded, because it is retried without one.
+        } else if (loaded != null && (!incoming.hasPrecopy() || loaded.tables() != null)) {
+            // A base that failed to load on top of a precopy is not recorded, because it is retried without one.
             Trial last = loaded.trial();
             trial = trial == null
                     ? last
@@ -303,7 +303,7 @@ public final class ReleaseTracker {
     /** Captures the writer of the snapshot's "release" section, or returns null if no switch has ever begun. */
     @Nullable
     Consumer<Packer> freeze() {
-        if (!replica || incoming.loaded() != null) {
+        if (!runsActiveRelease || incoming.loaded() != null) {
             throw new IllegalStateException("the handler does not hold the state of the active release");
         }
         ReleaseLedger frozen = ledger.pending() == null ? ledger : atSeal;
@@ -333,16 +333,16 @@ public final class ReleaseTracker {
     }
 
     /**
-     * Decides whether this node is a replica or a standby after the snapshot at {@code applied}, and loads the rest of
-     * that snapshot. A standby uses the snapshot for its trial.
+     * Decides whether this node runs the active release or is on standby after the snapshot at {@code applied}, and
+     * loads the rest of that snapshot. A standby uses the snapshot for its trial.
      */
     void loadRest(StateFormat.Reader reader, long applied) throws IOException {
         if (ledger.isEmpty()) {
             lastCommand = applied;
         }
         if (standIn != null) {
-            replica = applied >= standIn.opened;
-            trial = replica
+            runsActiveRelease = applied >= standIn.opened;
+            trial = runsActiveRelease
                     ? takeover().loadRest(state, reader, null, null, purpose()).trial()
                     : null;
             if (trial != null && trial.failure() != null) {
@@ -351,11 +351,11 @@ public final class ReleaseTracker {
         } else if (ledger.active() == 0 || runs(ledger.active())) {
             state.loadRest(reader);
         } else {
-            // Clear the replica flag only after the trial: it saves the loaded state, which only a replica may do.
+            // Clear the flag only after the trial: it saves the loaded state, which a standby may not do.
             trial = takeover()
                     .loadRest(state, reader, null, null, StateTakeover.Purpose.TRIAL)
                     .trial();
-            replica = false;
+            runsActiveRelease = false;
         }
     }
 }

@@ -269,7 +269,7 @@ public final class ReplicatedState {
     /** Returns why this replica cannot decode the next entry, or null if it can or need not. Changes no state. */
     public @Nullable WriteFailedException check(Entry entry) {
         if (entry.kind() != EntryKind.COMMAND
-                || !releases.isReplica()
+                || !releases.runsActiveRelease()
                 || releases.ledger().pending() != null
                 || decisions.apply(entry.index()) != null
                 || voids.reason(entry) != null) {
@@ -475,7 +475,7 @@ public final class ReplicatedState {
 
     /** Like {@link #digest()}, with another digest of the handler's state. */
     public long digest(LongSupplier ofHandler) {
-        return releases.isReplica() ? Fingerprint.then(fingerprint, ofHandler.getAsLong()) : 0;
+        return releases.runsActiveRelease() ? Fingerprint.then(fingerprint, ofHandler.getAsLong()) : 0;
     }
 
     /** Returns the index of the last applied entry, or 0 if there is none. */

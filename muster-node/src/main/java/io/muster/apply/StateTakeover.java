@@ -1,6 +1,6 @@
 package io.muster.apply;
 
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.platform.ProbeScope;
 import io.muster.platform.ReplayScope;
 import io.muster.raft.Payload;
@@ -32,8 +32,8 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
     /** Another release's state in this node's handler. The deduplication tables are null if loading failed. */
     record Outcome(@Nullable ReplicatedState tables, Trial trial) {}
 
-    /** A baseline that was loaded into this node's handler, and the stored values that were lost in loading it. */
-    record Copy(Baseline.Copy loaded, List<String> losses) {}
+    /** A precopy that was loaded into this node's handler, and the stored values that were lost in loading it. */
+    record LoadedPrecopy(Precopy.Loaded loaded, List<String> losses) {}
 
     /** What a load is for. */
     enum Purpose {
@@ -45,18 +45,18 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
     }
 
     /**
-     * Loads a baseline into the handler. Returns null on failure; loading the whole state then reveals the cause. It
+     * Loads a precopy into the handler. Returns null on failure; loading the whole state then reveals the cause. It
      * also fails if a constructor uses {@code Replayable}, because the nodes agree on its values only at the seal.
      */
     @Nullable
-    Copy loadCopy(InputStream in) {
+    LoadedPrecopy loadPrecopy(InputStream in) {
         ProbeScope scope = new ProbeScope();
         ReplayScope outer = ReplayScope.swap(scope);
         try {
-            Baseline.Copy[] loaded = new Baseline.Copy[1];
+            Precopy.Loaded[] loaded = new Precopy.Loaded[1];
             List<String> losses =
-                    release.code().adopt(() -> loaded[0] = release.code().loadBaseline(in), null);
-            return scope.wasUsed() ? null : new Copy(loaded[0], losses);
+                    release.code().adopt(() -> loaded[0] = release.code().loadPrecopy(in), null);
+            return scope.wasUsed() ? null : new LoadedPrecopy(loaded[0], losses);
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
             return null;
         } finally {
@@ -79,16 +79,17 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
      * Loads a whole snapshot or a base.
      *
      * @param pending the switch that the base belongs to, or null for a trial
-     * @param copy the baseline that the base may refer to, or null
+     * @param precopy the precopy that the base may refer to, or null
      */
-    Outcome load(StateFormat.Reader reader, @Nullable Switch pending, @Nullable Copy copy, Purpose purpose) {
+    Outcome load(
+            StateFormat.Reader reader, @Nullable Switch pending, @Nullable LoadedPrecopy precopy, Purpose purpose) {
         ReplicatedState target = state.sibling();
         try {
             target.loadHead(reader);
         } catch (IOException | RuntimeException e) {
             return failed(0, e, 0);
         }
-        return loadRest(target, reader, pending, copy, purpose);
+        return loadRest(target, reader, pending, precopy, purpose);
     }
 
     /**
@@ -99,7 +100,7 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
             ReplicatedState target,
             StateFormat.Reader reader,
             @Nullable Switch pending,
-            @Nullable Copy copy,
+            @Nullable LoadedPrecopy precopy,
             Purpose purpose) {
         long index = pending == null ? target.applied() : pending.seal();
         EntryContext context = purpose == Purpose.REPLAY
@@ -110,11 +111,11 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
                         pending == null ? 0 : pending.base().donor());
         long began = release.nanoTime();
         long[] loadNanos = {0};
-        Baseline.Copy loaded = copy == null ? Baseline.Action::run : copy.loaded;
+        Precopy.Loaded loaded = precopy == null ? Precopy.Action::run : precopy.loaded;
         // The scope covers the load too, because the initializer of a new field may draw a value.
         ReplayScope outer = ReplayScope.swap(context);
         try {
-            SortedSet<String> losses = new TreeSet<>(copy == null ? List.of() : copy.losses);
+            SortedSet<String> losses = new TreeSet<>(precopy == null ? List.of() : precopy.losses);
             losses.addAll(release.code()
                     .adopt(
                             () -> {
@@ -145,26 +146,26 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
 
     /**
      * Predicts the pause of a switch. It times what the sending replica would do: save the loaded state, except for the
-     * parts in a baseline.
+     * parts in a precopy.
      */
     private Trial.Pause predict(ReplicatedState loaded, long bytes, long loadNanos, long migrationNanos)
             throws IOException {
         ByteCounter rest = new ByteCounter();
         long saveNanos;
-        try (Baseline baseline = release.code().baseline()) {
+        try (Precopy precopy = release.code().precopy()) {
             long began = release.nanoTime();
-            if (baseline == null) {
+            if (precopy == null) {
                 loaded.save(rest);
             } else {
-                baseline.saveChanges(() -> loaded.save(rest));
+                precopy.saveChanges(() -> loaded.save(rest));
             }
             saveNanos = release.nanoTime() - began;
-            long baselineBytes = baseline == null ? 0 : Math.max(0, bytes - rest.count);
-            long baselineLoadNanos = (long) ((double) loadNanos * baselineBytes / bytes);
-            long nanos = saveNanos + rest.count * NANOS_PER_BYTE + loadNanos - baselineLoadNanos + migrationNanos;
+            long precopyBytes = precopy == null ? 0 : Math.max(0, bytes - rest.count);
+            long precopyLoadNanos = (long) ((double) loadNanos * precopyBytes / bytes);
+            long nanos = saveNanos + rest.count * NANOS_PER_BYTE + loadNanos - precopyLoadNanos + migrationNanos;
             // Saving immutable values takes about half as long as loading them.
             return new Trial.Pause(
-                    nanos, nanos + baselineBytes * NANOS_PER_BYTE + baselineLoadNanos * 3 / 2, bytes, baselineBytes);
+                    nanos, nanos + precopyBytes * NANOS_PER_BYTE + precopyLoadNanos * 3 / 2, bytes, precopyBytes);
         }
     }
 

@@ -8,8 +8,8 @@ import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.state.Baseline;
 import io.muster.codec.state.LiveState;
+import io.muster.codec.state.Precopy;
 import io.muster.codec.type.Losses;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
@@ -116,13 +116,13 @@ record TypedCode(
     }
 
     @Override
-    public @Nullable Baseline baseline() {
-        return Baseline.of(fields());
+    public @Nullable Precopy precopy() {
+        return Precopy.of(fields());
     }
 
     @Override
-    public Baseline.Copy loadBaseline(InputStream in) {
-        return Baseline.load(in, fields());
+    public Precopy.Loaded loadPrecopy(InputStream in) {
+        return Precopy.load(in, fields());
     }
 
     private SortedMap<String, LiveState> fields() {

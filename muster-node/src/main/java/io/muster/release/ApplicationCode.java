@@ -1,7 +1,7 @@
 package io.muster.release;
 
 import io.muster.ApplyContext;
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.spi.CommandHandler;
 import java.io.IOException;
 import java.io.InputStream;
@@ -84,12 +84,12 @@ public interface ApplicationCode {
      * Freezes the large parts of the state, so that a switch can copy them while writes continue. Returns null if the
      * state has no such parts whose later changes can be tracked.
      */
-    default @Nullable Baseline baseline() {
+    default @Nullable Precopy precopy() {
         return null;
     }
 
-    /** Loads what the {@link #baseline} of another release has written, in place of the state. */
-    default Baseline.Copy loadBaseline(InputStream in) throws IOException {
+    /** Loads what the {@link #precopy} of another release has written, in place of the state. */
+    default Precopy.Loaded loadPrecopy(InputStream in) throws IOException {
         throw new IllegalStateException("this release cannot load a part of its state");
     }
 

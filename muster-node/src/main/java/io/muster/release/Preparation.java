@@ -1,7 +1,7 @@
 package io.muster.release;
 
 /**
- * The copy of a {@code Baseline} into the log, which precedes the switch of a large state. It
+ * The transfer of a {@code Precopy} into the log, which precedes the switch of a large state. It
  * lasts until that switch ends.
  *
  * <p>No snapshot is taken meanwhile. Every node that reaches the switch has therefore read the whole copy, and
@@ -10,10 +10,10 @@ package io.muster.release;
  * @param index the index of the entry that began it
  * @param target the release that is to become active
  * @param patienceMillis how long replicas wait for the next step
- * @param copy how much of the baseline is in the log
+ * @param precopy how much of the precopy is in the log
  */
-public record Preparation(long index, long target, long patienceMillis, Switch.Base copy) {
+public record Preparation(long index, long target, long patienceMillis, Switch.Base precopy) {
     Preparation after(ReleaseEntry.Chunk chunk) {
-        return new Preparation(index, target, patienceMillis, copy.after(chunk));
+        return new Preparation(index, target, patienceMillis, precopy.after(chunk));
     }
 }

@@ -31,7 +31,7 @@ public sealed interface ReleaseEntry {
     record Seal(long after, long target, long patienceMillis) implements ReleaseEntry {}
 
     /**
-     * Asks a replica to copy its {@code Baseline} into the log, while writes continue. It is
+     * Asks a replica to write its {@code Precopy} into the log, while writes continue. It is
      * encoded as a seal with a negative index, which earlier versions ignore.
      *
      * @param after the index at which the previous switch ended
@@ -43,7 +43,7 @@ public sealed interface ReleaseEntry {
     record Report(long seal, long member, long index) implements ReleaseEntry {}
 
     /**
-     * A part of the base, or of the baseline if {@code seal} is the index of a {@link Prepare}. If {@code seal} is
+     * A part of the base, or of the precopy if {@code seal} is the index of a {@link Prepare}. If {@code seal} is
      * negative, it is a part of the {@link FirstState}. A donor is a node that writes these parts to the log.
      *
      * @param attempt counts the donors of one seal from 1; a donor takes over with the next number and offset 0

@@ -76,7 +76,7 @@ public final class ReleaseLedger {
             return first ? SwitchStage.HAS_FIRST : SwitchStage.SEALED;
         }
         if (preparation != null) {
-            return preparation.copy().isComplete() ? SwitchStage.PREPARED : SwitchStage.PREPARING;
+            return preparation.precopy().isComplete() ? SwitchStage.PREPARED : SwitchStage.PREPARING;
         }
         if (active != 0) {
             return SwitchStage.ACTIVE;
@@ -139,7 +139,7 @@ public final class ReleaseLedger {
         return pending;
     }
 
-    /** Returns the preparation that is under way, or whose baseline the pending switch uses, or null. */
+    /** Returns the preparation that is under way, or whose precopy the pending switch uses, or null. */
     public @Nullable Preparation preparation() {
         return preparation;
     }
@@ -282,7 +282,8 @@ public final class ReleaseLedger {
                 Switch.Base.NONE,
                 Switch.Base.NONE);
         if (preparation != null
-                && (preparation.target() != seal.target() || !preparation.copy().isComplete())) {
+                && (preparation.target() != seal.target()
+                        || !preparation.precopy().isComplete())) {
             preparation = null;
         }
     }

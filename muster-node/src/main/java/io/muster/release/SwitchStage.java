@@ -11,9 +11,9 @@ public enum SwitchStage {
     UNOPENED,
     /** A release is active, and no switch is under way. */
     ACTIVE,
-    /** A replica copies the baseline into the log, while writes continue. */
+    /** A replica copies the precopy into the log, while writes continue. */
     PREPARING,
-    /** The log holds the whole baseline. Writes continue. */
+    /** The log holds the whole precopy. Writes continue. */
     PREPARED,
     /** Writes pause. The log holds neither the whole base nor the whole first state. */
     SEALED,

@@ -24,12 +24,12 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
     /**
      * The predicted pause of a switch.
      *
-     * @param nanos how long writes wait if the baseline has been copied before
+     * @param nanos how long writes wait if the precopy has been copied before
      * @param wholeNanos how long they wait if it has not
      * @param bytes the size of the state
-     * @param baselineBytes the size of its baseline
+     * @param precopyBytes the size of its precopy
      */
-    public record Pause(long nanos, long wholeNanos, long bytes, long baselineBytes) {
+    public record Pause(long nanos, long wholeNanos, long bytes, long precopyBytes) {
         /** The prediction for a state that was not measured. */
         public static final Pause UNKNOWN = new Pause(0, 0, 0, 0);
     }

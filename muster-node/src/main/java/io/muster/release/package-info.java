@@ -10,10 +10,10 @@
  * Announce    each member           which release it runs, and why its trial has failed
  * Approve     an operator           the switch may pause writes for longer than their timeout
  * AcceptLoss  an operator           the target may discard values
- * Prepare     a node of the target  asks for the baseline: the large maps, which are copied while writes continue
+ * Prepare     a node of the target  asks for the precopy: the large maps, which are copied while writes continue
  * Seal        a node of the target  all nodes skip the commands that follow, and their callers retry
  * Report      a former replica      the last command that it has applied, so that a snapshot can be the base
- * Chunk       a donor               a part of the baseline or, after the seal, of the base: the state at the seal
+ * Chunk       a donor               a part of the precopy or, after the seal, of the base: the state at the seal
  *             a node of the target  a part of its {@link io.muster.release.FirstState}; "First" below
  * Open        a node of the target  it has loaded the base, and the target is now active
  * Abort       any member            the active release stays
@@ -39,8 +39,8 @@
  * <ul>
  *   <li>Only the last chunk of a copy changes the stage. An entry that names another switch is ignored.
  *   <li>{@code Abort} leads to {@code UNOPENED} if no release has ever opened.
- *   <li>{@code Seal} discards a baseline that is incomplete, or that was copied for another target.
- *   <li>A node of the target loads the baseline at {@code PREPARED}, and the base at {@code HAS_BOTH}. It loads the
+ *   <li>{@code Seal} discards a precopy that is incomplete, or that was copied for another target.
+ *   <li>A node of the target loads the precopy at {@code PREPARED}, and the base at {@code HAS_BOTH}. It loads the
  *       base at {@code HAS_BASE} in a group's first switch, if its code has no first state, or if an {@code Open}
  *       arrives there.
  * </ul>

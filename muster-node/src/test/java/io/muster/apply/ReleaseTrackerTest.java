@@ -125,7 +125,7 @@ class ReleaseTrackerTest {
         add(2);
 
         assertEquals(Applied.Kind.NOTHING, standby.catchUp());
-        assertFalse(standby.state.releases().isReplica());
+        assertFalse(standby.state.releases().runsActiveRelease());
         assertEquals(1, standby.machine.sum);
     }
 
@@ -162,7 +162,7 @@ class ReleaseTrackerTest {
         Node replaying = new Node(10);
         replaying.catchUp();
 
-        assertTrue(next.state.releases().isReplica());
+        assertTrue(next.state.releases().runsActiveRelease());
         assertEquals(replaying.state.digest(), next.state.digest());
     }
 

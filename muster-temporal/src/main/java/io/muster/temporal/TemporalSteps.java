@@ -161,7 +161,7 @@ final class TemporalSteps implements Steps {
     }
 
     @Override
-    public boolean recordedByFirstRelease(String name) {
+    public boolean recordedByFirstVersion(String name) {
         check();
         return !tasks.decide("sorted-" + next, true);
     }

@@ -165,7 +165,7 @@ class OldReleasesTest {
 
     @ParameterizedTest
     @ValueSource(strings = "775dac3b")
-    void aPreparedSwitchEndsWithTheBaselineAndTheChangesInItsLog(String commit) throws IOException {
+    void aPreparedSwitchEndsWithThePrecopyAndTheChangesInItsLog(String commit) throws IOException {
         unpack(commit + "/prices-prepared.zip");
         AtomicInteger patches = new AtomicInteger();
         Map<String, Integer> expected = new TreeMap<>();

@@ -5,7 +5,7 @@ import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -29,7 +29,7 @@ final class ReleasedPrices
     private final TypedStateMachine typed = TypedStateMachine.of(prices);
     private final ApplicationCode code = typed.applicationCode();
     private final String version;
-    private final Runnable onBaseline;
+    private final Runnable onPrecopy;
     private final Runnable onChanges;
 
     /** The command is a number of items, which all get that number as their price. */
@@ -48,10 +48,10 @@ final class ReleasedPrices
         }
     }
 
-    /** Creates a handler that runs the actions when it has loaded a baseline, and the changes since that baseline. */
-    ReleasedPrices(String version, Runnable onBaseline, Runnable onChanges) {
+    /** Creates a handler that runs the actions when it has loaded a precopy, and the changes since that precopy. */
+    ReleasedPrices(String version, Runnable onPrecopy, Runnable onChanges) {
         this.version = version;
-        this.onBaseline = onBaseline;
+        this.onPrecopy = onPrecopy;
         this.onChanges = onChanges;
     }
 
@@ -106,14 +106,14 @@ final class ReleasedPrices
     }
 
     @Override
-    public Baseline baseline() {
-        return code.baseline();
+    public Precopy precopy() {
+        return code.precopy();
     }
 
     @Override
-    public Baseline.Copy loadBaseline(InputStream in) throws IOException {
-        Baseline.Copy copy = code.loadBaseline(in);
-        onBaseline.run();
+    public Precopy.Loaded loadPrecopy(InputStream in) throws IOException {
+        Precopy.Loaded copy = code.loadPrecopy(in);
+        onPrecopy.run();
         return load -> {
             copy.loadChanges(load);
             onChanges.run();

@@ -94,10 +94,10 @@ public final class ReleasesRecorder {
         pack(root, "diary-stopped");
     }
 
-    /** Packs logs that hold a baseline, a later write, the seal and the changes, but not the end of the switch. */
+    /** Packs logs that hold a precopy, a later write, the seal and the changes, but not the end of the switch. */
     private void recordPreparedSwitch() throws IOException {
         Path root = work.resolve("prices");
-        Stop baseline = new Stop();
+        Stop precopy = new Stop();
         Stop changes = new Stop();
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
             cluster.start(1, new ReleasedPrices("v1", () -> {}, () -> {}));
@@ -107,12 +107,12 @@ public final class ReleasesRecorder {
             cluster.awaitActive();
             old.write(donor, ReleasedPrices.ITEMS);
             noteRelease(cluster.administration());
-            cluster.start(1, new ReleasedPrices("v2", baseline, changes));
+            cluster.start(1, new ReleasedPrices("v2", precopy, changes));
             cluster.awaitReady();
-            cluster.start(2, new ReleasedPrices("v2", baseline, changes));
-            Await.until("the baseline is loaded", TIMEOUT, () -> baseline.arrived.get() == 2);
+            cluster.start(2, new ReleasedPrices("v2", precopy, changes));
+            Await.until("the precopy is loaded", TIMEOUT, () -> precopy.arrived.get() == 2);
             old.write(donor, 3);
-            baseline.open = true;
+            precopy.open = true;
             Await.until("the changes are loaded", TIMEOUT, () -> changes.arrived.get() == 2);
             pack(root, "prices-prepared");
             changes.open = true;

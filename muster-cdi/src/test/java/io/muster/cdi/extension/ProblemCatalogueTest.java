@@ -120,7 +120,7 @@ class ProblemCatalogueTest {
                         MethodMistakes.CallsOtherWriteInRead.class,
                         MethodMistakes.CallsWriteInWrite.class),
                 c("MUSTER-1106 BothRoles.size():", MethodMistakes.BothRoles.class),
-                c("MUSTER-1107 SameId.two(): has the command id x of SameId.one()", MethodMistakes.SameId.class),
+                c("MUSTER-1107 SameId.two(): has the write id x of SameId.one()", MethodMistakes.SameId.class),
                 c("MUSTER-1108 WritesFuture.put(): returns Future", MethodMistakes.WritesFuture.class),
                 c("MUSTER-1108 WritesStream.put(): returns Stream", MethodMistakes.WritesStream.class),
                 c("MUSTER-1108 ReadsIterator.all(): returns Iterator", MethodMistakes.ReadsIterator.class),

@@ -62,8 +62,8 @@ public final class LiveState {
     private final Set<String> lost = new TreeSet<>();
     private final Set<String> absent = new TreeSet<>();
 
-    // Set only during calls of a {@code MapBaseline}. {@code changes} has the fields to write as changes, and {@code
-    // kept} those that already hold the baseline's content.
+    // Set only during calls of a {@code MapPrecopy}. {@code changes} has the fields to write as changes, and {@code
+    // kept} those that already hold the precopy's content.
     private Map<Integer, MapChanges> changes = Map.of();
     private BitSet kept = new BitSet();
     private final BitSet patchable = new BitSet();
@@ -166,8 +166,8 @@ public final class LiveState {
     }
 
     /**
-     * Returns the map in a field if it can be saved and loaded as changes to a baseline, and otherwise null. It must be
-     * the map that the constructor created, because a baseline records neither its class nor its comparator.
+     * Returns the map in a field if it can be saved and loaded as changes to a precopy, and otherwise null. It must be
+     * the map that the constructor created, because a precopy records neither its class nor its comparator.
      */
     @Nullable
     @SuppressWarnings("ReferenceEquality") // identity is meant
@@ -175,7 +175,7 @@ public final class LiveState {
         return patchable.get(field) && value(field) == initial[field] ? (Map<?, ?>) initial[field] : null;
     }
 
-    /** Resets the state, loads the fields of a {@link MapBaseline}, and returns the indexes of the patchable ones. */
+    /** Resets the state, loads the fields of a {@link MapPrecopy}, and returns the indexes of the patchable ones. */
     BitSet readCopy(Unpacker in) {
         reset();
         BitSet filled = fill(in, false);

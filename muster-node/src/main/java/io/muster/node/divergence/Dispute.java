@@ -138,7 +138,7 @@ final class Dispute {
      */
     boolean isMajority(Membership members, LongPredicate test) {
         List<Long> voters = members.electorate().voters().keys().stream()
-                .filter(key -> key == self || differs(key) || rollout.isReplica(members, key))
+                .filter(key -> key == self || differs(key) || rollout.appliesWrites(members, key))
                 .toList();
         return 2 * voters.stream().filter(test::test).count() > voters.size();
     }

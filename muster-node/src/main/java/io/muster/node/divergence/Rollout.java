@@ -66,7 +66,7 @@ final class Rollout {
     }
 
     /** Returns whether a member applies the writes. */
-    boolean isReplica(Membership members, long key) {
+    boolean appliesWrites(Membership members, long key) {
         Membership.Member member = members.member(key);
         return member != null && !MemberInfo.of(member).witness() && !state.isOnStandby(key);
     }
@@ -124,12 +124,12 @@ final class Rollout {
      * finds that all replicas run one build again.
      */
     boolean update(Membership members) {
-        sameBuild.keySet().removeIf(peer -> !isReplica(members, peer));
+        sameBuild.keySet().removeIf(peer -> !appliesWrites(members, peer));
         if (!isUnsettled() || members.members().isEmpty()) {
             return false;
         }
         List<Long> peers = members.members().stream()
-                .filter(member -> member.key() != self && isReplica(members, member.key()))
+                .filter(member -> member.key() != self && appliesWrites(members, member.key()))
                 .map(Membership.Member::key)
                 .toList();
         boolean before = uniform;

@@ -57,7 +57,7 @@ final class ActiveOutline {
             answers.clear();
             group.state().release().code().onActive(null);
         }
-        if (view.replica() || own == null) {
+        if (view.runsActiveRelease() || own == null) {
             known = known.release == active ? known : new Known(active, null, null, null, null);
         } else if (known.release != active || known.outline == null) {
             byte[] encoded = file.get(group.id(), active);

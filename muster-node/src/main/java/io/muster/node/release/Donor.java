@@ -1,6 +1,6 @@
 package io.muster.node.release;
 
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.standing.ReplicaStanding;
@@ -20,22 +20,22 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies state into the log for the next release: the baseline (the large maps, copied while writes continue) during a
+ * Copies state into the log for the next release: the precopy (the large maps, copied while writes continue) during a
  * preparation, and the base during a switch. The node that sends a copy is its donor. This node lets a better donor go
  * first, and takes over if that one makes no progress. Confined to the {@code ReleaseAgent}, except for {@link #offer}.
  */
 final class Donor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
-    /** The placeholder that a replica without a baseline sends, so that the switch copies the whole state instead. */
-    private static final List<Payload> NO_BASELINE = List.of(Payload.wrap(new byte[1]));
+    /** The placeholder that a replica without a precopy sends, so that the switch copies the whole state instead. */
+    private static final List<Payload> NO_PRECOPY = List.of(Payload.wrap(new byte[1]));
 
     private static final long HEAD_START_NANOS = Duration.ofSeconds(1).toNanos();
 
     private record Forced(long seal, List<Payload> chunks) {}
 
-    /** A baseline of this replica, and the id under which it is sent. */
-    private record Frozen(long id, CompletableFuture<Optional<Baseline>> baseline) {}
+    /** A precopy of this replica, and the id under which it is sent. */
+    private record Frozen(long id, CompletableFuture<Optional<Precopy>> precopy) {}
 
     private final ReleasedGroup group;
     private final TailReplay replay;
@@ -65,30 +65,30 @@ final class Donor {
 
     private void thaw() {
         if (frozen != null) {
-            var unused = frozen.baseline.thenAccept(baseline -> baseline.ifPresent(group.tasks()::close));
+            var unused = frozen.precopy.thenAccept(precopy -> precopy.ifPresent(group.tasks()::close));
             frozen = null;
         }
     }
 
     /**
-     * Starts or continues to send the baseline for a preparation, unless another donor goes first.
+     * Starts or continues to send the precopy for a preparation, unless another donor goes first.
      *
      * @param stalledNanos the time since the preparation last made progress
      */
     void step(ReleaseView view, Preparation preparation, long stalledNanos, Runnable wake) {
-        Switch.Base copy = preparation.copy();
+        Switch.Base copy = preparation.precopy();
         if (!continues(preparation.index(), copy)
-                && view.replica()
+                && view.runsActiveRelease()
                 && group.state().standing().givesState()
                 && !waits(view, copy, preparation.patienceMillis(), stalledNanos)) {
             thaw();
-            CompletableFuture<Optional<Baseline>> baseline = group.tasks().baseline();
+            CompletableFuture<Optional<Precopy>> precopy = group.tasks().precopy();
             begin(
                     preparation.index(),
-                    baseline.thenCompose(found ->
-                            found.map(this::encode).orElseGet(() -> CompletableFuture.completedFuture(NO_BASELINE))),
+                    precopy.thenCompose(found ->
+                            found.map(this::encode).orElseGet(() -> CompletableFuture.completedFuture(NO_PRECOPY))),
                     wake);
-            frozen = new Frozen(lastId, baseline);
+            frozen = new Frozen(lastId, precopy);
         }
     }
 
@@ -128,12 +128,12 @@ final class Donor {
         var unused = chunks.whenComplete((made, failure) -> wake.run());
     }
 
-    private CompletableFuture<List<Payload>> encode(Baseline baseline) {
+    private CompletableFuture<List<Payload>> encode(Precopy precopy) {
         CompletableFuture<List<Payload>> chunks = new CompletableFuture<>();
-        group.host().system().start("muster-baseline", () -> {
+        group.host().system().start("muster-precopy", () -> {
             try {
                 ChunkBuffer out = new ChunkBuffer(group.tasks().chunkBytes());
-                baseline.write(out);
+                precopy.write(out);
                 chunks.complete(out.finish());
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 chunks.completeExceptionally(e);
@@ -146,7 +146,7 @@ final class Donor {
         long leader = group.local().status().leader();
         long self = group.node().self();
         boolean preceded = group.peers(ReplicaStanding::givesState).stream()
-                .anyMatch(key -> !view.replica() || (self != leader && (key == leader || key < self)));
+                .anyMatch(key -> !view.runsActiveRelease() || (self != leader && (key == leader || key < self)));
         return (preceded || progress.attempt() > 0)
                 && stalledNanos < Duration.ofMillis(patienceMillis).toNanos() / 2;
     }
@@ -159,18 +159,18 @@ final class Donor {
             return CompletableFuture.completedFuture(given.chunks);
         }
         Preparation preparation = view.ledger().preparation();
-        Baseline copied =
-                preparation != null && frozen != null && preparation.copy().donor() == frozen.id
-                        ? frozen.baseline.resultNow().orElse(null)
+        Precopy precopy =
+                preparation != null && frozen != null && preparation.precopy().donor() == frozen.id
+                        ? frozen.precopy.resultNow().orElse(null)
                         : null;
-        // The donor of the baseline has the least to send, so it goes first.
-        boolean first = copied != null && pending.base().attempt() == 0;
-        boolean yields = preparation != null && stalledNanos < HEAD_START_NANOS && view.replica();
+        // The donor of the precopy has the least to send, so it goes first.
+        boolean first = precopy != null && pending.base().attempt() == 0;
+        boolean yields = preparation != null && stalledNanos < HEAD_START_NANOS && view.runsActiveRelease();
         if (!first && (yields || waits(view, pending.base(), pending.patienceMillis(), stalledNanos))) {
             return null;
         }
-        if (view.replica()) {
-            return group.state().standing().givesState() ? group.tasks().baseOfState(pending.seal(), copied) : null;
+        if (view.runsActiveRelease()) {
+            return group.state().standing().givesState() ? group.tasks().baseOfState(pending.seal(), precopy) : null;
         }
         return group.state().standing().givesSnapshot() ? ofStandby(view, pending, wake) : null;
     }
@@ -180,7 +180,7 @@ final class Donor {
         if (mark != null && view.ledger().acceptsBase(mark.last().index(), group.holders(view))) {
             return group.tasks().baseOfSnapshot(mark);
         }
-        boolean replays = pending.target() == group.own() && group.replicas().isEmpty() && !group.isDisputed();
+        boolean replays = pending.target() == group.own() && group.activePeers().isEmpty() && !group.isDisputed();
         List<Payload> base = replays ? replay.step(view, pending, wake) : null;
         return base == null ? null : CompletableFuture.completedFuture(base);
     }

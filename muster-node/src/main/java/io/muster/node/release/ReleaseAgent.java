@@ -63,7 +63,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private long seenResolved;
     // The number of preparations that have ended without a switch since the last switch ended.
     private int abandoned;
-    private long replicaSeenAt;
+    private long activePeerSeenAt;
     private long steppedAt;
     private long changedAt;
 
@@ -96,7 +96,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.log = new ReleaseLog(group, health, labels);
         this.repeater = group.host().system().repeater("muster-release-" + group.name());
         this.changedAt = group.now();
-        this.replicaSeenAt = changedAt - ABSENCE_NANOS;
+        this.activePeerSeenAt = changedAt - ABSENCE_NANOS;
         this.steppedAt = changedAt;
     }
 
@@ -222,10 +222,10 @@ final class ReleaseAgent implements ReleasedState.Observer {
             }
             return busy || (asks && activation.obstacle() == null);
         }
-        if (!view.replica()) {
+        if (!view.runsActiveRelease()) {
             standBy(view);
         }
-        return busy || !view.replica();
+        return busy || !view.runsActiveRelease();
     }
 
     /** Records when the switch or its preparation last made progress. */
@@ -238,7 +238,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         boolean ends = seenPreparation != null && ledger.preparation() == null && ledger.pending() == null;
         abandoned = ledger.resolved() != seenResolved ? 0 : abandoned + (ends ? 1 : 0);
         if (seenPreparation != null && ledger.resolved() != seenResolved) {
-            snapshots.onCopied(seenPreparation.copy().total());
+            snapshots.onCopied(seenPreparation.precopy().total());
         }
         seen = ledger.pending();
         seenPreparation = ledger.preparation();
@@ -251,17 +251,17 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private void observeReplicas() {
         long now = group.now();
         // Does not count a pause of this process as absence of the replicas: after a pause, every peer seems absent.
-        replicaSeenAt =
-                group.replicas().isEmpty() ? replicaSeenAt + Math.max(0, now - steppedAt - IDLE.toNanos()) : now;
+        activePeerSeenAt =
+                group.activePeers().isEmpty() ? activePeerSeenAt + Math.max(0, now - steppedAt - IDLE.toNanos()) : now;
         steppedAt = now;
     }
 
     /**
      * Returns whether no replica has been reachable for {@code ABSENCE_NANOS}. A briefer absence must not start a
-     * switch without a baseline, because writes would then pause while the whole state is copied.
+     * switch without a precopy, because writes would then pause while the whole state is copied.
      */
     private boolean areReplicasGone() {
-        return steppedAt - replicaSeenAt >= ABSENCE_NANOS;
+        return steppedAt - activePeerSeenAt >= ABSENCE_NANOS;
     }
 
     private synchronized void propose(ReleaseEntry entry) {
@@ -297,7 +297,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
         if (!health.prepares(view) || areReplicasGone()) {
             seal(view);
-        } else if (!group.replicas().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
+        } else if (!group.activePeers().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
             propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view)));
         }
     }
@@ -322,11 +322,13 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private void advance(ReleaseView view, Preparation preparation) {
         long stalled = group.now() - changedAt;
-        boolean own = !view.replica() && preparation.target() == group.own();
+        boolean own = !view.runsActiveRelease() && preparation.target() == group.own();
         boolean loaded = own && view.prepared() == preparation.index();
         if (group.desired(view) != preparation.target()
-                || (loaded && view.copyFails())
-                || stalled > Duration.ofMillis(preparation.patienceMillis()).toNanos() * (view.replica() ? 1 : 2)) {
+                || (loaded && view.precopyFails())
+                || stalled
+                        > Duration.ofMillis(preparation.patienceMillis()).toNanos()
+                                * (view.runsActiveRelease() ? 1 : 2)) {
             endPreparation();
         } else if (own && (loaded || areReplicasGone()) && view.announced() && health.maySeal(view)) {
             seal(view);
@@ -359,7 +361,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
             propose(new ReleaseEntry.Open(pending.seal()));
         } else if (ledger.active() != 0 && group.desired(view) != pending.target()) {
             abort(pending, "most voters no longer run it");
-        } else if (view.replica()
+        } else if (view.runsActiveRelease()
                 && stalled > Duration.ofMillis(pending.patienceMillis()).toNanos()) {
             // Only a replica aborts a stalled switch, because only a replica could serve afterwards.
             abort(pending, "it made no progress for " + pending.patienceMillis() + " ms");

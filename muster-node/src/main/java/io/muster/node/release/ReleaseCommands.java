@@ -83,13 +83,13 @@ public final class ReleaseCommands {
     public SortedMap<String, Long> force(boolean dryRun) {
         ReleaseView view = group.view();
         Switch pending = view.ledger().pending();
-        if (pending == null || view.replica() || !group.replicas().isEmpty()) {
+        if (pending == null || view.runsActiveRelease() || !group.activePeers().isEmpty()) {
             throw refused(Objects.requireNonNullElse(
                     agent.health().waitsFor(view),
                     "no switch waits for a node of the active release"
-                            + (view.replica() || !group.replicas().isEmpty()
+                            + (view.runsActiveRelease() || !group.activePeers().isEmpty()
                                     ? ""
-                                    : ". " + agent.health().noReplica(view))));
+                                    : ". " + agent.health().noActivePeer(view))));
         }
         if (pending.target() != group.own()) {
             throw refused(

@@ -72,7 +72,7 @@ final class ReleaseHealth {
     }
 
     boolean needsTrial(ReleaseView view) {
-        return !view.replica() && (!admitted || group.desired(view) == group.own());
+        return !view.runsActiveRelease() && (!admitted || group.desired(view) == group.own());
     }
 
     /**
@@ -106,7 +106,10 @@ final class ReleaseHealth {
             problem = trial.problem(view.ledger().acceptsLossBy(group.own()));
         }
         // Conflicts matter only while a replica runs: otherwise no call is made between the two builds.
-        return problem != null || trial == null || admitted || group.replicas().isEmpty()
+        return problem != null
+                        || trial == null
+                        || admitted
+                        || group.activePeers().isEmpty()
                 ? problem
                 : outline.conflict(view, trial.pause().bytes() < ReplicaReads.COPY_BYTES_MAX / 2);
     }
@@ -117,8 +120,8 @@ final class ReleaseHealth {
     boolean prepares(ReleaseView view) {
         Trial trial = view.trial();
         return trial != null
-                && trial.pause().baselineBytes() > group.tasks().chunkBytes()
-                && !view.copyFails()
+                && trial.pause().precopyBytes() > group.tasks().chunkBytes()
+                && !view.precopyFails()
                 && outline.isKnown(view);
     }
 
@@ -127,7 +130,7 @@ final class ReleaseHealth {
         return needsTrial(view)
                 && hasTried(view)
                 && outline.isSettled(view)
-                && !group.replicas().isEmpty();
+                && !group.activePeers().isEmpty();
     }
 
     /** Returns how long the switch to this node's release is expected to pause writes. */
@@ -145,7 +148,7 @@ final class ReleaseHealth {
             return false;
         }
         // Without a replica, needs no trial or approval: no caller is served anyway, and loading the base is the trial.
-        return group.replicas().isEmpty()
+        return group.activePeers().isEmpty()
                 || (hasTried(view)
                         && awaitsApproval(view) == null
                         && !group.isDisputed()
@@ -176,13 +179,13 @@ final class ReleaseHealth {
             }
             return early || !quorum ? null : NodeCodes.STANDBY + " the first release is opening" + lastAbort(view);
         }
-        if (view.replica() && (early || !quorum)) {
+        if (view.runsActiveRelease() && (early || !quorum)) {
             return null;
         }
         if (!admitted) {
             return whyNotAdmitted(view);
         }
-        return view.replica() || !group.replicas().isEmpty() ? null : noReplica(view);
+        return view.runsActiveRelease() || !group.activePeers().isEmpty() ? null : noActivePeer(view);
     }
 
     /** Returns the error for a build with a migration in a group without releases, or null if it has no migration. */
@@ -196,7 +199,7 @@ final class ReleaseHealth {
     }
 
     private @Nullable String whyNotAdmitted(ReleaseView view) {
-        if (view.replica()) {
+        if (view.runsActiveRelease()) {
             return view.confirmed()
                     ? null
                     : NodeCodes.STANDBY + " this node has not confirmed that its release is active yet";
@@ -205,8 +208,8 @@ final class ReleaseHealth {
         if (waits != null) {
             return waits;
         }
-        if (group.replicas().isEmpty()) {
-            return noReplica(view);
+        if (group.activePeers().isEmpty()) {
+            return noActivePeer(view);
         }
         if (!hasTried(view) || !view.announced() || !outline.isSettled(view)) {
             return NodeCodes.STANDBY
@@ -228,7 +231,7 @@ final class ReleaseHealth {
     }
 
     /** Returns why a standby without a replica serves nothing. Unless a switch is due, that needs an operator. */
-    String noReplica(ReleaseView view) {
+    String noActivePeer(ReleaseView view) {
         long active = view.ledger().active();
         String text = NodeCodes.STANDBY + " this node is on standby, and reaches no node of the active release "
                 + labels.describe(active);
@@ -248,7 +251,7 @@ final class ReleaseHealth {
     String waitsFor(ReleaseView view) {
         ReleaseLedger ledger = view.ledger();
         Switch pending = ledger.pending();
-        boolean served = view.replica() || !group.replicas().isEmpty();
+        boolean served = view.runsActiveRelease() || !group.activePeers().isEmpty();
         if (pending != null) {
             if (!stalled || ledger.stage().hasBase() || replay.isUnderWay()) {
                 return null;
@@ -319,13 +322,13 @@ final class ReleaseHealth {
     String whyWritesWait() {
         ReleaseView view = group.view();
         ReleaseLedger ledger = view.ledger();
-        if (ledger.pending() != null || !view.replica()) {
+        if (ledger.pending() != null || !view.runsActiveRelease()) {
             String waits = waitsFor(view);
             if (waits != null) {
                 return waits;
             }
-            if (ledger.pending() == null && group.replicas().isEmpty()) {
-                return noReplica(view);
+            if (ledger.pending() == null && group.activePeers().isEmpty()) {
+                return noActivePeer(view);
             }
             return NodeCodes.STANDBY + " "
                     + (ledger.pending() != null
@@ -385,7 +388,7 @@ final class ReleaseHealth {
         if (pending != null) {
             return progress(pending.base());
         }
-        return preparation == null ? null : progress(preparation.copy()) + " while writes continue";
+        return preparation == null ? null : progress(preparation.precopy()) + " while writes continue";
     }
 
     private static String progress(Switch.Base base) {

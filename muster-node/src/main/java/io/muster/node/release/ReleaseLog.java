@@ -109,7 +109,7 @@ final class ReleaseLog {
                             + ledger.abortReason());
         }
         if (ledger.active() != 0) {
-            String role = view.replica()
+            String role = view.runsActiveRelease()
                     ? "this node applies its writes"
                     : "this node runs release " + labels.describe(group.own()) + " and is on standby";
             LOG.log(

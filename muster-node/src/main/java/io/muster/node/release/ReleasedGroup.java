@@ -87,7 +87,7 @@ final class ReleasedGroup extends GroupAccess {
     }
 
     /** Returns the other reachable members that run the active release, the leader first. */
-    List<Long> replicas() {
+    List<Long> activePeers() {
         return peers(each -> !each.isStandby());
     }
 

@@ -195,7 +195,7 @@ public final class Releases {
      */
     public boolean endPreparations() {
         return agents.values().stream()
-                        .filter(agent -> agent.group().view().replica() && agent.endPreparation())
+                        .filter(agent -> agent.group().view().runsActiveRelease() && agent.endPreparation())
                         .count()
                 > 0;
     }

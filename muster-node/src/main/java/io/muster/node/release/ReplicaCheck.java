@@ -30,7 +30,7 @@ final class ReplicaCheck {
         return group.state().detector() == null
                 || group.state().lastCommand() == 0
                 || view.ledger().announcements().equals(passed)
-                || group.peers(ReplicaStanding::isAvailable).size() < (view.replica() ? 1 : 2);
+                || group.peers(ReplicaStanding::isAvailable).size() < (view.runsActiveRelease() ? 1 : 2);
     }
 
     /** Asks each replica that has not confirmed its comparison yet. */
@@ -44,7 +44,7 @@ final class ReplicaCheck {
             answers.clear();
         }
         // The peers may agree with each other, and this replica's state may still become the base.
-        boolean all = !view.replica() || Comparisons.isConfirmed(group, index);
+        boolean all = !view.runsActiveRelease() || Comparisons.isConfirmed(group, index);
         for (String replica : group.names(group.peers(ReplicaStanding::isAvailable))) {
             CompletableFuture<Boolean> answer = answers.get(replica);
             all &= answer != null && answer.getNow(false);

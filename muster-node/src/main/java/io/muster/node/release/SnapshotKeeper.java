@@ -77,7 +77,8 @@ final class SnapshotKeeper {
             want(resolved);
             attempts = 0;
             // A standby that needs no trial waits longer, so that the replicas first finish their new snapshots.
-            nextAt = group.now() + (view.replica() || needsTrial ? 1 : 5) * AFTER_SWITCH_NANOS + settlingNanos;
+            nextAt =
+                    group.now() + (view.runsActiveRelease() || needsTrial ? 1 : 5) * AFTER_SWITCH_NANOS + settlingNanos;
             settlingNanos = 0;
         }
         if (group.state().takeDeferredSnapshot()) {
@@ -91,7 +92,7 @@ final class SnapshotKeeper {
         if (needsTrial) {
             runTrial(view, trialIndex);
         }
-        if (!view.replica() && !group.state().standing().givesSnapshot()) {
+        if (!view.runsActiveRelease() && !group.state().standing().givesSnapshot()) {
             return resolveDispute();
         }
         if (group.snapshotIndex() >= wanted.get()) {
@@ -128,7 +129,7 @@ final class SnapshotKeeper {
     private void compact(ReleaseView view) {
         SnapshotMark mark = group.newestSnapshot();
         long index = mark == null ? 0 : mark.last().index();
-        boolean due = view.replica() ? compacted < resolved && index >= resolved : compacted < index;
+        boolean due = view.runsActiveRelease() ? compacted < resolved && index >= resolved : compacted < index;
         if (mark != null
                 && due
                 && group.local().status().snapshot() == index
@@ -159,12 +160,12 @@ final class SnapshotKeeper {
     }
 
     private void request(ReleaseView view, Runnable wake) {
-        if (view.replica()) {
+        if (view.runsActiveRelease()) {
             running = group.takeSnapshot();
             nextAt = group.now() + RETRY.after(++attempts).toNanos();
         } else {
             // Reverses the list, which starts with the leader, so that followers are asked first.
-            resync.step(group.replicas().reversed(), wanted.get(), wake);
+            resync.step(group.activePeers().reversed(), wanted.get(), wake);
         }
     }
 }

@@ -32,8 +32,8 @@ record StandbyGroup(ReleasedGroup group, ReleaseHealth health) implements Remote
     }
 
     @Override
-    public boolean isReplica() {
-        return group.view().replica();
+    public boolean servesState() {
+        return group.view().runsActiveRelease();
     }
 
     @Override

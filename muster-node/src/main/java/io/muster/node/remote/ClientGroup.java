@@ -25,7 +25,7 @@ public final class ClientGroup extends GroupAccess implements RemoteGroup {
     }
 
     @Override
-    public boolean isReplica() {
+    public boolean servesState() {
         return false;
     }
 

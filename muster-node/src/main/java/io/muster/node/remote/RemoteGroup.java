@@ -18,7 +18,7 @@ public interface RemoteGroup {
     Requests requests();
 
     /** Returns whether this node now serves the group's state itself. */
-    boolean isReplica();
+    boolean servesState();
 
     /** Returns the ids of the reachable members that may serve the state, the leader first. */
     List<String> replicas();

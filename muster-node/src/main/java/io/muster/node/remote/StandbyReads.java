@@ -60,7 +60,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
 
     @Override
     public boolean isRemote() {
-        return !group.isReplica();
+        return !group.servesState();
     }
 
     @Override
@@ -83,7 +83,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
                 List<String> replicas = group.replicas();
                 Call late = calls.answered();
                 try {
-                    if (group.isReplica()) {
+                    if (group.servesState()) {
                         return local.get();
                     } else if (!replicas.isEmpty()) {
                         return calls.next(replicas.get(attempt % replicas.size()))

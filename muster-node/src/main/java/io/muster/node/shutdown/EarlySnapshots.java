@@ -59,7 +59,7 @@ public final class EarlySnapshots {
         parts.groups().forEach((name, group) -> {
             if (group.state() instanceof ReleasedState state
                     && state.hasActiveRelease()
-                    && state.view().replica()) {
+                    && state.view().runsActiveRelease()) {
                 saveIfDue(name, group, state.lastCommand());
             }
         });

@@ -453,12 +453,12 @@ public final class ApplyGate {
     /**
      * Ends a batch whose first {@code count} entries have run.
      *
-     * @param replica whether the handler holds the state, so that the batch makes it visible
+     * @param runsActiveRelease whether the handler holds the state, so that the batch makes it visible
      * @throws WriteFailedException if a write of the batch has been promised, voided or abandoned meanwhile
      */
-    synchronized void endBatch(int count, boolean replica) {
+    synchronized void endBatch(int count, boolean runsActiveRelease) {
         long last = batch.getFirst().index() + count - 1;
-        if (replica && noted.index() != 0 && noted.index() <= last && discardedAt == 0 && !withdrawNote()) {
+        if (runsActiveRelease && noted.index() != 0 && noted.index() <= last && discardedAt == 0 && !withdrawNote()) {
             // The note says that its write was never visible, and must stay true.
             discard(noted.index(), Cause.ABANDONED);
         }
@@ -468,7 +468,7 @@ public final class ApplyGate {
         }
         requireWanted();
         leave();
-        onVisible(replica ? last : 0);
+        onVisible(runsActiveRelease ? last : 0);
         if (!announced.isEmpty()) {
             announced.headMap(last, true).clear();
         }
@@ -508,10 +508,10 @@ public final class ApplyGate {
     }
 
     /** Records that the handler holds the state at an index, which was rebuilt or restored. */
-    void onClean(long index, boolean replica) {
+    void onClean(long index, boolean runsActiveRelease) {
         CompletableFuture<Boolean> waiting;
         synchronized (this) {
-            onVisible(replica ? index : 0);
+            onVisible(runsActiveRelease ? index : 0);
             waiting = cleaned;
             cleaned = null;
             Stop known = stop;

@@ -198,7 +198,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             results[end] = applyEntry(entry);
         }
         if (gate != null) {
-            gate.endBatch(end - from, state.releases().isReplica());
+            gate.endBatch(end - from, state.releases().runsActiveRelease());
         }
         if (end > from) {
             endBatch(entries.get(from), entries.get(end - 1));
@@ -273,7 +273,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             detector.onRestored(state.logMillis());
         }
         if (gate != null) {
-            gate.onClean(state.applied(), state.releases().isReplica());
+            gate.onClean(state.applied(), state.releases().runsActiveRelease());
         }
         publish();
     }

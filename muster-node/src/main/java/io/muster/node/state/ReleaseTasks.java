@@ -3,7 +3,7 @@ package io.muster.node.state;
 import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.VoidDecision;
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
 import io.muster.raft.Entry;
@@ -88,32 +88,32 @@ public record ReleaseTasks(
     }
 
     /**
-     * Freezes this replica's large maps as a baseline, to be copied while writes continue. The caller must {@link
-     * #close} the baseline.
+     * Freezes this replica's large maps as a precopy, to be copied while writes continue. The caller must {@link
+     * #close} the precopy.
      */
-    public CompletableFuture<Optional<Baseline>> baseline() {
+    public CompletableFuture<Optional<Precopy>> precopy() {
         return submit(progress -> Optional.ofNullable(
-                state.isComparable() ? state.release().code().baseline() : null));
+                state.isComparable() ? state.release().code().precopy() : null));
     }
 
-    /** Ends the recording of changes to a baseline. */
-    public void close(Baseline baseline) {
-        applier.offer(new ApplyTask.Run(group, state, progress -> baseline.close()));
+    /** Ends the recording of changes to a precopy. */
+    public void close(Precopy precopy) {
+        applier.offer(new ApplyTask.Run(group, state, progress -> precopy.close()));
     }
 
     /**
      * Encodes the state of this replica as the base of the switch that began at {@code seal}.
      *
-     * @param copied the baseline that the log holds, or null
+     * @param precopy the precopy that the log holds, or null
      */
-    public CompletableFuture<List<Payload>> baseOfState(long seal, @Nullable Baseline copied) {
+    public CompletableFuture<List<Payload>> baseOfState(long seal, @Nullable Precopy precopy) {
         return submit(progress -> {
             requirePending(seal);
             ChunkBuffer out = new ChunkBuffer(chunkBytes);
-            if (copied == null) {
+            if (precopy == null) {
                 state.save(progress.with(out));
             } else {
-                copied.saveChanges(() -> state.save(progress.with(out)));
+                precopy.saveChanges(() -> state.save(progress.with(out)));
             }
             return out.finish();
         });

@@ -132,7 +132,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     @Override
     public ReplicaStanding standing() {
         ReplicaStanding own = super.standing();
-        if (view.replica()) {
+        if (view.runsActiveRelease()) {
             return own;
         }
         boolean doubted =
@@ -161,7 +161,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         tracker().reportProgressTo(onProgress);
         long before = opened;
         Applied[] results = super.apply(entries, onProgress);
-        if (opened != before && !(before == 0 && sealedUnused && tracker().isReplica())) {
+        if (opened != before && !(before == 0 && sealedUnused && tracker().runsActiveRelease())) {
             notices().reset(applied());
         }
         return results;
@@ -172,7 +172,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         ReleaseTracker tracker = tracker();
         if (tracker.lastCommand() == entry.index() && entry.kind() == EntryKind.COMMAND) {
             advanced = true;
-            missed |= !tracker.isReplica();
+            missed |= !tracker.runsActiveRelease();
         } else {
             follow(tracker.ledger());
         }
@@ -246,24 +246,24 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         ReleaseView old = view;
         boolean same = old.ledger() == tracker.ledger()
                 && encodedMembers == members()
-                && old.replica() == tracker.isReplica()
+                && old.runsActiveRelease() == tracker.runsActiveRelease()
                 && old.announced() == announced
                 && old.confirmed() == confirmed
                 && old.base() == tracker.loadedBase()
                 && old.trial() == tracker.trial()
                 && old.prepared() == tracker.prepared()
-                && old.copyFails() == tracker.copyFails();
+                && old.precopyFails() == tracker.precopyFails();
         if (!same) {
             view = new ReleaseView(
                     tracker.ledger(),
                     encodedMembers == members() ? old.members() : Membership.decode(members()),
-                    tracker.isReplica(),
+                    tracker.runsActiveRelease(),
                     announced,
                     confirmed,
                     tracker.loadedBase(),
                     tracker.trial(),
                     tracker.prepared(),
-                    tracker.copyFails());
+                    tracker.precopyFails());
             encodedMembers = members();
         }
         super.publish();
@@ -277,7 +277,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         return ReplicaStage.of(
                 tracker.ledger(),
                 tracker.loadedBase() != null,
-                tracker.isReplica(),
+                tracker.runsActiveRelease(),
                 confirmed,
                 advanced,
                 awaitsFirstState());
@@ -313,7 +313,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     @Override
     public boolean isComparable() {
         return super.isComparable()
-                && tracker().isReplica()
+                && tracker().runsActiveRelease()
                 && tracker().ledger().pending() == null
                 && !awaitsFirstState();
     }
@@ -348,7 +348,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     /** Returns the header for the snapshot that a replica takes at shutdown, or null if it must not take one. */
     public @Nullable SnapshotMark markAtStop() {
-        return view.replica()
+        return view.runsActiveRelease()
                         && view.base() == null
                         && !isPreparing(this)
                         && !isDiverged()

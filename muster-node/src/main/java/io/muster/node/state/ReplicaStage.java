@@ -27,11 +27,11 @@ enum ReplicaStage {
     static ReplicaStage of(
             ReleaseLedger ledger,
             boolean baseLoaded,
-            boolean replica,
+            boolean runsActiveRelease,
             boolean confirmed,
             boolean advanced,
             boolean ownFirstState) {
-        if (baseLoaded || !replica) {
+        if (baseLoaded || !runsActiveRelease) {
             return baseLoaded ? BASE_LOADED : STANDBY;
         }
         boolean certain = confirmed || ledger.active() == 0 || (!advanced && ledger.pending() == null);

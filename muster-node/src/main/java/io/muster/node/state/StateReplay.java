@@ -39,7 +39,7 @@ final class StateReplay {
                 state.apply(entry);
                 Thread.interrupted();
             }
-            if (state.releases().isReplica() && state.releases().loadedBase() == null) {
+            if (state.releases().runsActiveRelease() && state.releases().loadedBase() == null) {
                 callBatchHook(handler, entries.get(from), entries.get(to - 1));
             }
         }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps bulk writes, which put several commands into one entry, out of a group's log until every member has shown that
  * it can apply them.
  *
- * <p>The command ids in a handshake cannot show this, because a node with plain state machines lists none. The check
- * ends with the first applied bulk write, so that an absent member does not block later ones.
+ * <p>The command numbers in a handshake cannot show this, because a node with plain state machines lists none. The
+ * check ends with the first applied bulk write, so that an absent member does not block later ones.
  */
 @ConfinedTo("loop")
 public final class BulkCompatibility {

@@ -153,7 +153,7 @@ public final class CommandCompatibility {
 
     /** Returns the exception with which this leader makes callers wait for a release, or null if it takes writes. */
     @Nullable
-    MusterException pause(@Nullable CommandId id) {
+    MusterException refusalDuringSwitch(@Nullable CommandId id) {
         String why = gate.whyWritesWait();
         return why == null ? null : new NotReadyException(Phase.RUNNING, why, id);
     }

@@ -29,13 +29,14 @@ public final class ForwardedWriteReplies {
     private final int group;
     private final NodePorts node;
     private final LeaderPlacement placement;
-    private final CommandCompatibility versions;
+    private final CommandCompatibility compatibility;
 
-    public ForwardedWriteReplies(int group, NodePorts node, LeaderPlacement placement, CommandCompatibility versions) {
+    public ForwardedWriteReplies(
+            int group, NodePorts node, LeaderPlacement placement, CommandCompatibility compatibility) {
         this.group = group;
         this.node = node;
         this.placement = placement;
-        this.versions = versions;
+        this.compatibility = compatibility;
     }
 
     /**
@@ -87,7 +88,7 @@ public final class ForwardedWriteReplies {
         if (refusal == null
                 && propose.entryKind() == EntryKind.COMMAND.code()
                 && node.clients().contains(call.peer())) {
-            refusal = versions.refusalOfClient(propose.payload());
+            refusal = compatibility.refusalOfClient(propose.payload());
         }
         if (refusal != null) {
             refuse(call, refusal);
@@ -105,12 +106,12 @@ public final class ForwardedWriteReplies {
             // the entry that aborts their switch must pass.
             return propose.payload().size() > RELEASE_ENTRY_BYTES ? placement.full(null, now) : null;
         }
-        MusterException paused = versions.pause(null);
+        MusterException paused = compatibility.refusalDuringSwitch(null);
         if (paused != null || !command) {
             return paused;
         }
         MusterException full = placement.full(null, now);
-        return full == null ? versions.refusal(null, propose.payload()) : full;
+        return full == null ? compatibility.refusal(null, propose.payload()) : full;
     }
 
     /**

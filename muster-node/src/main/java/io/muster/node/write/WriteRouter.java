@@ -47,7 +47,7 @@ public final class WriteRouter {
     private final ProposalBatcher proposals;
     private final LeaderPlacement placement;
     private final SessionOpener sessions;
-    private final CommandCompatibility versions;
+    private final CommandCompatibility compatibility;
     private final WriteFailures failures;
     private final Duration election;
 
@@ -76,14 +76,14 @@ public final class WriteRouter {
             ProposalBatcher proposals,
             SessionOpener sessions,
             LeaderPlacement placement,
-            CommandCompatibility versions,
+            CommandCompatibility compatibility,
             long seed) {
         this.group = group;
         this.node = node;
         this.proposals = proposals;
         this.placement = placement;
         this.sessions = sessions;
-        this.versions = versions;
+        this.compatibility = compatibility;
         this.failures = new WriteFailures(node);
         this.tokens = seed;
         this.election = node.config().timing().electionTimeout();
@@ -134,14 +134,14 @@ public final class WriteRouter {
     }
 
     private void propose(WriteCall call, long now) {
-        MusterException full = versions.pause(call.id);
-        if (full == null && call.kind == EntryKind.COMMAND) {
-            full = placement.full(call.id, now);
+        MusterException refusal = compatibility.refusalDuringSwitch(call.id);
+        if (refusal == null && call.kind == EntryKind.COMMAND) {
+            refusal = placement.full(call.id, now);
         }
-        if (full == null && call.kind == EntryKind.COMMAND) {
-            full = versions.refusal(call.id, Payload.wrap(call.envelope));
+        if (refusal == null && call.kind == EntryKind.COMMAND) {
+            refusal = compatibility.refusal(call.id, Payload.wrap(call.envelope));
         }
-        if (full == null) {
+        if (refusal == null) {
             call.underway = true;
             TraceAnnouncer.announce(node, call);
             // A retry stamps a copy, because an earlier attempt may still be writing the array to a disk or socket.
@@ -149,14 +149,14 @@ public final class WriteRouter {
             call.attempted = true;
         } else {
             // Retried until there is disk space or another leader.
-            refused(call, full, now);
+            refused(call, refusal, now);
         }
     }
 
     private void send(WriteCall call, long now) {
         Payload envelope = Payload.wrap(call.envelope);
         MusterException older =
-                call.kind == EntryKind.COMMAND ? versions.refusalToForward(leader, call.id, envelope) : null;
+                call.kind == EntryKind.COMMAND ? compatibility.refusalToForward(leader, call.id, envelope) : null;
         if (older != null) {
             refused(call, older, now);
             return;

@@ -52,7 +52,7 @@ class StandbyReadsTest {
                 case "id" -> 1;
                 case "host" -> host;
                 case "requests" -> requests;
-                case "isReplica" -> false;
+                case "servesState" -> false;
                 case "replicas" -> BOTH;
                 default -> throw new IllegalStateException(method.getName());
             }),

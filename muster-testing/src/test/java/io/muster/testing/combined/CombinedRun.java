@@ -36,8 +36,8 @@ final class CombinedRun implements AutoCloseable {
     final Operator operator;
     final SecondGroup second;
 
-    /** The number of baselines that the replicas have frozen. */
-    long baselines;
+    /** The number of precopies that the replicas have frozen. */
+    long precopies;
 
     private final long seed;
     // The nodes that have answered a linearizable read since the cluster last appeared healthy.

@@ -6,7 +6,7 @@ import io.muster.codec.CommandSchema;
 import io.muster.codec.LargeCapture;
 import io.muster.codec.StoredTypes;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.state.Baseline;
+import io.muster.codec.state.Precopy;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
@@ -60,7 +60,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     private boolean copiedInDispute;
     private boolean adopting;
     private boolean blocked;
-    // The baseline that is being saved against or loaded onto, and the one that this process holds; 0 for none.
+    // The precopy that is being saved against or loaded onto, and the one that this process holds; 0 for none.
     private long against;
     private long copied;
 
@@ -224,11 +224,11 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
 
     /** The padding stands for the large maps. */
     @Override
-    public Baseline baseline() {
-        long id = ++run.baselines;
+    public Precopy precopy() {
+        long id = ++run.precopies;
         return run.setup.padding == 0
                 ? null
-                : new Baseline() {
+                : new Precopy() {
                     @Override
                     public void write(OutputStream out) throws IOException {
                         out.write(ByteBuffer.allocate(Long.BYTES + run.setup.padding)
@@ -237,7 +237,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
                     }
 
                     @Override
-                    public void saveChanges(Baseline.Action save) throws IOException {
+                    public void saveChanges(Precopy.Action save) throws IOException {
                         against = id;
                         try {
                             save.run();
@@ -255,7 +255,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     }
 
     @Override
-    public Baseline.Copy loadBaseline(InputStream from) throws IOException {
+    public Precopy.Loaded loadPrecopy(InputStream from) throws IOException {
         DataInputStream in = new DataInputStream(from);
         copied = in.readLong();
         in.readFully(new byte[run.setup.padding]);
@@ -281,7 +281,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
             run.moments.reach(Moment.CHANGES, node);
         } else if (build != Build.BROKEN) {
             run.timeline.fail(
-                    "changes are loaded without their baseline", node + " holds " + against + ", not " + needed);
+                    "changes are loaded without their precopy", node + " holds " + against + ", not " + needed);
         }
     }
 

@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 /** Reports the steps of a recovery at which the fault plan aims. */
 final class Moments {
     enum Moment {
-        /** A switch has begun to copy its baseline. */
+        /** A switch has begun to copy its precopy. */
         PREPARE,
-        /** A standby has loaded the baseline. */
+        /** A standby has loaded the precopy. */
         COPY,
-        /** The donor has saved the changes to its baseline, or a standby has loaded them. */
+        /** The donor has saved the changes to its precopy, or a standby has loaded them. */
         CHANGES,
         /** A standby has replayed the writes of the active release. */
         REPLAY,

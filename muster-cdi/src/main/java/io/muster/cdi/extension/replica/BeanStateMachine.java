@@ -11,9 +11,9 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
-import io.muster.codec.state.Baseline;
 import io.muster.codec.state.Frozen;
 import io.muster.codec.state.ObjectState;
+import io.muster.codec.state.Precopy;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.ZonedTimes;
 import io.muster.codec.view.Excerpt;
@@ -411,13 +411,13 @@ public final class BeanStateMachine
         }
 
         @Override
-        public @Nullable Baseline baseline() {
-            return Baseline.of(state.plainStates());
+        public @Nullable Precopy precopy() {
+            return Precopy.of(state.plainStates());
         }
 
         @Override
-        public Baseline.Copy loadBaseline(InputStream in) {
-            return Baseline.load(in, state.plainStates());
+        public Precopy.Loaded loadPrecopy(InputStream in) {
+            return Precopy.load(in, state.plainStates());
         }
 
         @Override

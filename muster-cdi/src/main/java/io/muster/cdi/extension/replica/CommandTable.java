@@ -21,10 +21,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The write methods of one group by bean name and command id, and the encoding of their commands. Immutable.
+ * The write methods of one group by bean name and write id, and the encoding of their commands. Immutable.
  *
  * <pre>
- * command = [bean name, command id, arguments]      MessagePack, an array of three
+ * command = [bean name, write id, arguments]      MessagePack, an array of three
  * </pre>
  */
 public final class CommandTable {

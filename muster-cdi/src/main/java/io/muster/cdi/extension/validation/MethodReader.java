@@ -271,7 +271,7 @@ final class MethodReader {
                 problems.error(
                         DeploymentErrors.DUPLICATE_COMMAND_ID,
                         table.where(method),
-                        "has the command id " + one + " of " + table.where(other) + ". Give one of them another id");
+                        "has the write id " + one + " of " + table.where(other) + ". Give one of them another id");
             }
         }
     }
@@ -372,7 +372,7 @@ final class MethodReader {
                             + " Return the value, a List, or a CompletionStage");
             return false;
         }
-        if (result instanceof Class<?> plain && isReplica(plain)) {
+        if (result instanceof Class<?> plain && mayExposeInstance(plain)) {
             problems.error(
                     DeploymentErrors.BEAN_RESULT,
                     where,
@@ -391,7 +391,7 @@ final class MethodReader {
      * Returns whether a result type could expose a replica instance: it is a replicated class, or a supertype of this
      * bean other than {@code Object}.
      */
-    private boolean isReplica(Class<?> result) {
+    private boolean mayExposeInstance(Class<?> result) {
         return replicated.contains(result) || (result != Object.class && result.isAssignableFrom(javaClass));
     }
 

@@ -247,7 +247,7 @@ final class RunContext implements WorkflowContext {
             List<Call> inStart = captured;
             captured = null;
             try {
-                if (engine(() -> steps.recordedByFirstRelease(name))) {
+                if (engine(() -> steps.recordedByFirstVersion(name))) {
                     return accepted;
                 }
             } finally {

@@ -58,7 +58,7 @@ public interface Steps {
      * Returns whether the journal's entry for the next call was written by the first release of Muster. That release
      * accepted sorted collections that lose their order when encoded, and this release refuses them as arguments.
      */
-    boolean recordedByFirstRelease(String name);
+    boolean recordedByFirstVersion(String name);
 
     /** Starts an activity with its retries, and returns its position. */
     int activity(ActivityType type, Bytes arguments);

@@ -228,7 +228,7 @@ public abstract class ReplaySteps implements Steps {
     }
 
     @Override
-    public final boolean recordedByFirstRelease(String name) {
+    public final boolean recordedByFirstVersion(String name) {
         check();
         Slot row = recorded(next);
         return row != null && row.name().equals(name) && row.arguments() == null;

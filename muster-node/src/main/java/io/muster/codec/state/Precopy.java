@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the applier, except for {@link #write}, which any thread may call once.
  */
-public interface Baseline extends StateWriter, AutoCloseable {
+public interface Precopy extends StateWriter, AutoCloseable {
     /** A call that saves or loads the whole state of a group. */
     interface Action {
         /** Makes the call. */
@@ -21,24 +21,24 @@ public interface Baseline extends StateWriter, AutoCloseable {
     }
 
     /**
-     * Another release's baseline that a handler has loaded. It becomes invalid once the handler loads anything else.
+     * Another release's precopy that a handler has loaded. It becomes invalid once the handler loads anything else.
      */
-    interface Copy {
-        /** Loads a state, which may have been saved with {@link Baseline#saveChanges}. */
+    interface Loaded {
+        /** Loads a state, which may have been saved with {@link Precopy#saveChanges}. */
         void loadChanges(Action load) throws IOException;
     }
 
-    /** Returns a baseline of the large maps in {@code states}, which is keyed by name, or null if there are none. */
-    static @Nullable Baseline of(SortedMap<String, LiveState> states) {
-        return MapBaseline.of(states);
+    /** Returns a precopy of the large maps in {@code states}, which is keyed by name, or null if there are none. */
+    static @Nullable Precopy of(SortedMap<String, LiveState> states) {
+        return MapPrecopy.of(states);
     }
 
     /** Loads the output of {@link #write} into the states of the same names. Reports unmatched data as lost. */
-    static Copy load(InputStream from, Map<String, LiveState> states) {
-        return MapBaseline.load(from, states);
+    static Loaded load(InputStream from, Map<String, LiveState> states) {
+        return MapPrecopy.load(from, states);
     }
 
-    /** Runs {@code save}, which then writes each map of this baseline as only its changes, where those are known. */
+    /** Runs {@code save}, which then writes each map of this precopy as only its changes, where those are known. */
     void saveChanges(Action save) throws IOException;
 
     /** Stops recording changes. */

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A state that is loaded from a baseline and its changes must equal the one that they were taken from. */
-class MapBaselineTest {
+/** A state that is loaded from a precopy and its changes must equal the one that they were taken from. */
+class MapPrecopyTest {
     private static final int KEYS = 3_000;
 
     record Row(String text, int version) {}
@@ -57,22 +57,22 @@ class MapBaselineTest {
         return ObjectState.find(new Codecs(), Maps.class, field -> true, "").of(maps);
     }
 
-    private Baseline fill(List<Map<Integer, Row>> maps) {
+    private Precopy fill(List<Map<Integer, Row>> maps) {
         for (int key = 0; key < KEYS; key++) {
             for (Map<Integer, Row> map : maps) {
                 map.put(key, new Row("row " + key, 0));
             }
         }
-        return MapBaseline.of(new TreeMap<>(Map.of("maps", from)));
+        return MapPrecopy.of(new TreeMap<>(Map.of("maps", from)));
     }
 
-    /** Copies the baseline and then the changes, and returns the size of the latter. */
-    private int transfer(Baseline baseline) throws IOException {
+    /** Copies the precopy and then the changes, and returns the size of the latter. */
+    private int transfer(Precopy precopy) throws IOException {
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
-        baseline.write(copy);
-        Baseline.Copy loaded = MapBaseline.load(new ByteArrayInputStream(copy.toByteArray()), Map.of("maps", to));
+        precopy.write(copy);
+        Precopy.Loaded loaded = MapPrecopy.load(new ByteArrayInputStream(copy.toByteArray()), Map.of("maps", to));
         Packer changes = new Packer();
-        baseline.saveChanges(() -> from.write(changes));
+        precopy.saveChanges(() -> from.write(changes));
         loaded.loadChanges(() -> to.read(new Unpacker(changes.toByteArray())));
         for (int i = 0; i < donor.all().size(); i++) {
             Map<Integer, Row> expected = donor.all().get(i);
@@ -109,57 +109,57 @@ class MapBaselineTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void contentAndOrderSurviveRandomChanges(int seed) throws IOException {
-        Baseline baseline = fill(donor.all());
+        Precopy precopy = fill(donor.all());
         Random random = new Random(seed);
         for (; donor.writes < 150 * seed; donor.writes++) {
             donor.all().forEach(map -> change(map, random));
         }
-        transfer(baseline);
+        transfer(precopy);
     }
 
     @Test
     void theChangesDoNotGrowWithTheMaps() throws IOException {
         List<Map<Integer, Row>> maps = List.of(donor.large, donor.hashed, donor.linked, donor.sorted);
-        Baseline baseline = fill(maps);
+        Precopy precopy = fill(maps);
         Random random = new Random(1);
         for (int i = 0; i < 10; i++) {
             maps.forEach(map -> change(map, random));
         }
-        int bytes = transfer(baseline);
+        int bytes = transfer(precopy);
         assertTrue(bytes < 2_000, bytes + " bytes");
     }
 
     @Test
     void aMapThatWasClearedReplacedOrSharedIsSentWhole() throws IOException {
-        Baseline baseline = fill(donor.all());
+        Precopy precopy = fill(donor.all());
         donor.large.clear();
         donor.large.put(1, new Row("only", 1));
         donor.replaced = new TreeMap<>(Map.of(2, new Row("other", 2)));
         donor.alias = donor.linked;
         donor.linked.remove(7);
-        transfer(baseline);
+        transfer(precopy);
         assertSame(target.linked, target.alias);
     }
 
     @Test
-    void aSnapshotBetweenBaselineAndChangesDisturbsNeither() throws IOException {
-        Baseline baseline = fill(List.of(donor.large));
+    void aSnapshotBetweenPrecopyAndChangesDisturbsNeither() throws IOException {
+        Precopy precopy = fill(List.of(donor.large));
         donor.large.remove(1);
         Map<Integer, Row> view = ((LargeMap<Integer, Row>) donor.large).freeze();
         donor.large.remove(2);
-        transfer(baseline);
+        transfer(precopy);
         assertEquals(KEYS - 1, new HashMap<>(view).size());
     }
 
     @Test
-    void changesAreRefusedWithoutTheirBaseline() throws IOException {
+    void changesAreRefusedWithoutTheirPrecopy() throws IOException {
         Packer changes = new Packer();
         fill(donor.all()).saveChanges(() -> from.write(changes));
         assertThrows(MalformedValueException.class, () -> to.read(new Unpacker(changes.toByteArray())));
     }
 
     @Test
-    void aSmallStateHasNoBaseline() {
+    void aSmallStateHasNoPrecopy() {
         assertNull(fill(List.of()));
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The large maps of some states at one moment, which a switch copies while writes continue. A state that is saved
- * against this baseline holds only their {@link MapChanges}. Only fields of a state count, not maps inside them.
+ * against this precopy holds only their {@link MapChanges}. Only fields of a state count, not maps inside them.
  *
  * <pre>
  * copy = (str name of the state, the large fields as in {@link LiveState}), ... nil
@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the thread that modifies the states, except for {@link #write}.
  */
-final class MapBaseline implements Baseline {
+final class MapPrecopy implements Precopy {
     private final List<Part> parts = new ArrayList<>();
 
     /** The large maps of one state, keyed by field index. {@code copy} has an encoder for each frozen map. */
     private record Part(
             String name, LiveState state, SortedMap<Integer, MapChanges> maps, List<Consumer<Packer>> copy) {}
 
-    private MapBaseline() {}
+    private MapPrecopy() {}
 
-    /** Returns a baseline of the large maps in {@code states}, which is keyed by name, or null if there are none. */
-    static @Nullable MapBaseline of(SortedMap<String, LiveState> states) {
-        MapBaseline baseline = new MapBaseline();
-        states.forEach(baseline::add);
-        return baseline.parts.isEmpty() ? null : baseline;
+    /** Returns a precopy of the large maps in {@code states}, which is keyed by name, or null if there are none. */
+    static @Nullable MapPrecopy of(SortedMap<String, LiveState> states) {
+        MapPrecopy precopy = new MapPrecopy();
+        states.forEach(precopy::add);
+        return precopy.parts.isEmpty() ? null : precopy;
     }
 
     private void add(String name, LiveState state) {
@@ -76,7 +76,7 @@ final class MapBaseline implements Baseline {
     }
 
     @Override
-    public void saveChanges(Baseline.Action save) throws IOException {
+    public void saveChanges(Precopy.Action save) throws IOException {
         parts.forEach(part -> part.state.writeChanges(part.maps));
         try {
             save.run();
@@ -91,7 +91,7 @@ final class MapBaseline implements Baseline {
     }
 
     /** Loads the output of {@link #write} into the states of the same names. Reports unmatched data as lost. */
-    static Baseline.Copy load(InputStream from, Map<String, LiveState> states) {
+    static Precopy.Loaded load(InputStream from, Map<String, LiveState> states) {
         Unpacker in = new Unpacker(from);
         IdentityHashMap<LiveState, BitSet> filled = new IdentityHashMap<>();
         while (!in.nil()) {
