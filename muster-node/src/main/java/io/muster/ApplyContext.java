@@ -23,7 +23,7 @@ public interface ApplyContext {
      *
      * @return 0 if the group was never recovered; otherwise a number that grows with each recovery, also when one
      *     backup is restored twice. It is the time of the recovery in seconds since 1970, or a number below one
-     *     million if an older release has recovered the group
+     *     million if an older version of Muster has recovered the group
      */
     default long recovery() {
         return recoveryOf(term());

@@ -107,7 +107,7 @@ class ClusterVerbs extends OfflineVerbs {
         try {
             return call.get();
         } catch (ManagementException e) {
-            // An older version of Muster lacks the route.
+            // A version of Muster without the route answers 404.
             if (e.status() == 404) {
                 return List.of();
             }

@@ -1,7 +1,7 @@
 /**
  * The command line {@code muster}.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cli;

@@ -118,8 +118,8 @@ public sealed interface Message {
             boolean resting)
             implements Message {
         /**
-         * The round number of a heartbeat that only announces the commit index and needs no reply. Nodes that run an
-         * older version of Muster reply anyway, and the leader ignores those replies.
+         * The round number of a heartbeat that only announces the commit index and needs no reply. Versions of Muster
+         * without this constant reply anyway, and the leader ignores those replies.
          */
         public static final long NO_ROUND = 0;
 

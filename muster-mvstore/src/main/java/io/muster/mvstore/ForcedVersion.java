@@ -19,7 +19,10 @@ import java.util.zip.CRC32C;
 final class ForcedVersion {
     static final String SUFFIX = ".forced";
 
-    /** The version of a store that has no readable record, such as one written by an earlier release. */
+    /**
+     * The version of a store that has no readable record, such as one written before Muster kept a {@code .forced}
+     * file.
+     */
     static final long UNKNOWN = -1;
 
     private static final int SLOT_DISTANCE = 4096;

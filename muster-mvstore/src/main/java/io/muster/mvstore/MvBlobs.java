@@ -27,7 +27,10 @@ final class MvBlobs implements BlobStore {
 
     private static final int FILL_PERCENT = 50;
 
-    /** Only a complete file with a checksum has this name. Older releases delete it like any other. */
+    /**
+     * Only a complete file with a checksum has this name. Versions that keep no store across restarts (before shard
+     * level 3) delete it like any other.
+     */
     private static final String KEPT = "blobs-kept.mv";
 
     private static final String DIGESTS = "digests/";

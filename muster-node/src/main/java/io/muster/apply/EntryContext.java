@@ -25,7 +25,8 @@ final class EntryContext extends ReplayScope implements ApplyContext {
     private final long millis;
     private final CommandId commandId;
     /**
-     * Derives from the group and the log index. Without a secret, it alone seeds the values, as in earlier versions.
+     * Derives from the group and the log index. Without a secret, it alone seeds the values, as on nodes below
+     * {@code HandshakeInfo.LEVEL_SECRETS}.
      */
     private final long seed;
 
@@ -54,7 +55,7 @@ final class EntryContext extends ReplayScope implements ApplyContext {
 
     @Override
     protected boolean isSharedWithOlder() {
-        // Earlier versions halt at the first secret. A migration has no term, and no result.
+        // Nodes below HandshakeInfo.LEVEL_SECRETS halt at the first secret. A migration has no term, and no result.
         return secret.length == 0 && term > 0;
     }
 

@@ -337,15 +337,15 @@ public final class Envelope {
 
     /**
      * Flags a COMMAND envelope so that its idempotency key may grow the table beyond its byte limit instead of evicting
-     * other keys. Earlier versions halt at such an entry.
+     * other keys. Nodes below {@code HandshakeInfo.LEVEL_MANY_KEYS} halt at such an entry.
      */
     public static void markGrowing(byte[] envelope) {
         envelope[FLAGS] |= GROWS;
     }
 
     /**
-     * Returns a copy of a COMMAND envelope that also gives its group a new secret for random values. Earlier versions
-     * halt at such an entry.
+     * Returns a copy of a COMMAND envelope that also gives its group a new secret for random values. Nodes below
+     * {@code HandshakeInfo.LEVEL_SECRETS} halt at such an entry.
      */
     public static byte[] withSecret(byte[] envelope, RandomGenerator random) {
         byte[] secret = new byte[SECRET_BYTES];
@@ -362,7 +362,10 @@ public final class Envelope {
         return (envelope.asBuffer().get(FLAGS) & SETS_TIME) != 0;
     }
 
-    /** Returns a copy of a COMMAND envelope whose time replaces a later log time. Earlier versions halt at it. */
+    /**
+     * Returns a copy of a COMMAND envelope whose time replaces a later log time. Nodes below
+     * {@code HandshakeInfo.LEVEL_TIME_SET_BACK} halt at it.
+     */
     public static byte[] settingTime(byte[] envelope) {
         byte[] copy = envelope.clone();
         copy[FLAGS] |= SETS_TIME;

@@ -16,7 +16,10 @@ record GroupSecret(long term, byte[] bytes) {
         return new GroupSecret(in.integer(), in.binary());
     }
 
-    /** Writes the section of a snapshot. A group without a secret has none, so earlier versions can load it. */
+    /**
+     * Writes the section of a snapshot. A group without a secret has none, so nodes below
+     * {@code HandshakeInfo.LEVEL_SECRETS} can load it.
+     */
     void write(StateFormat.Writer out) throws IOException {
         if (term > 0) {
             out.section("secret", section -> {

@@ -291,8 +291,8 @@ public final class TypedStateMachine
 
     @Override
     public long release() {
-        // Older Muster versions cannot digest these field types. A different fingerprint keeps their nodes from
-        // comparing digests with this one.
+        // Versions with only the types of Codecs.original() cannot digest these field types. A different fingerprint
+        // keeps their nodes from comparing digests with this one.
         boolean laterTypes = state instanceof MachineState.ByFields
                 && !ObjectState.find(new Codecs().original(), machine.getClass(), field -> true, "")
                         .problems()

@@ -6,7 +6,7 @@
  * are stored in the entry, never taken from a node's configuration: nodes with different settings must still evict the
  * same records at the same index.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.apply;

@@ -160,7 +160,7 @@ public final class ApplicationContent {
         return Hashes.of("content", sum(hashes));
     }
 
-    /** Returns the hash that earlier versions of Muster compute for the same application. */
+    /** Returns the hash that versions of Muster with the {@link FormerRules} compute for the same application. */
     public long formerHash() {
         return Hashes.of("", former);
     }

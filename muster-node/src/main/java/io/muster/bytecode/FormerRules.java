@@ -3,8 +3,8 @@ package io.muster.bytecode;
 import java.util.regex.Pattern;
 
 /**
- * Decides which files belonged to a release in earlier versions of Muster. A node needs these rules to recognize its
- * own build in a release of such a version, so they must not change.
+ * Decides which files belonged to a release in the versions of Muster whose releases cover no properties. A node needs
+ * these rules to recognize its own build in a release of such a version, so they must not change.
  */
 final class FormerRules {
     private static final String BUILD_METADATA = "MANIFEST\\.MF|INDEX\\.LIST|(jandex|classpath|layers)\\.idx"

@@ -13,7 +13,7 @@
  *   <li>{@link io.muster.bytecode.MethodFingerprints}: the code of a write that depends on nothing else.
  * </ul>
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's codec layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's codec layer.
  */
 @NullMarked
 package io.muster.bytecode;

@@ -38,7 +38,10 @@ public final class ArgumentsCodec {
         this.parameters = List.copyOf(parameters);
     }
 
-    /** Returns whether data may contain an argument with a cycle, which earlier versions of Muster cannot decode. */
+    /**
+     * Returns whether data may contain an argument with a cycle, which nodes below {@code HandshakeInfo.LEVEL_SECRETS}
+     * cannot decode.
+     */
     public static boolean mayHaveCycle(byte[] encoded) {
         return Graphs.mayBeIn(encoded);
     }

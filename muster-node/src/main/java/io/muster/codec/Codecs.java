@@ -162,7 +162,7 @@ public final class Codecs {
      * Returns the codec for the exceptions that a method throws. {@link FailureCodec#problems} lists the exception
      * types that cannot be decoded to their own class.
      *
-     * <p>An exception is the replicated result of a write, so all Muster releases must encode it to the same bytes. Its
+     * <p>An exception is the replicated result of a write, so all Muster versions must encode it to the same bytes. Its
      * fields therefore cannot use types whose support was added later: types stored as JSON, classes that need an
      * all-fields constructor, {@code URI}, {@code Currency}, {@code Locale} and {@code Date}. An exception with an
      * unsupported field is stored as text.
@@ -183,7 +183,7 @@ public final class Codecs {
     }
 
     /**
-     * Returns a codec factory that accepts only the types that every Muster release can encode. It is used where nodes
+     * Returns a codec factory that accepts only the types that every Muster version can encode. It is used where nodes
      * that run different releases must produce the same bytes.
      */
     public Codecs original() {

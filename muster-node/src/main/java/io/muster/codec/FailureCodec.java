@@ -57,14 +57,14 @@ public final class FailureCodec {
 
     /**
      * The key under which the HTTP status is stored among an exception's fields. No Java field can have this name, so
-     * earlier releases skip it.
+     * versions that store no status skip it.
      */
     private static final String STATUS = "#status";
 
     private final Map<String, FailureType> registry;
     private final List<CodecProblem> problems;
 
-    /** The registered classes whose fields earlier versions of Muster leave out. */
+    /** The registered classes whose fields versions below {@code HandshakeInfo.LEVEL_SECRETS} leave out. */
     private final Set<String> added;
 
     private FailureCodec(Map<String, FailureType> registry, List<CodecProblem> problems, Set<String> added) {
@@ -94,8 +94,9 @@ public final class FailureCodec {
     }
 
     /**
-     * Returns a codec that also knows the classes of another one, which earlier versions of Muster do not register. It
-     * leaves out their fields in the entries that such a version may apply.
+     * Returns a codec that also knows the classes of another one, which versions below
+     * {@code HandshakeInfo.LEVEL_SECRETS} do not register. It leaves out their fields in the entries that such a
+     * version may apply.
      */
     public FailureCodec with(FailureCodec other) {
         Map<String, FailureType> all = new HashMap<>(other.registry);

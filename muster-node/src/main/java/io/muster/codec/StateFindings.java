@@ -38,7 +38,7 @@ public final class StateFindings implements AutoCloseable {
     /**
      * Starts to collect the findings of a snapshot. The state must not change until this instance is closed.
      *
-     * @param olderMember a member whose Muster release may be unable to read subclasses, or null. The snapshot fails
+     * @param olderMember a member whose Muster version may be unable to read subclasses, or null. The snapshot fails
      *     rather than let that member restore a different state.
      */
     public static StateFindings ofSnapshot(@Nullable String olderMember) {

@@ -117,7 +117,7 @@ public final class StoredTypes {
     }
 
     /**
-     * Decodes an untrusted description. A kind of type that only a later release knows is never reported as misread.
+     * Decodes an untrusted description. A kind of type that only a later version knows is never reported as misread.
      *
      * @throws MalformedValueException if the bytes are no description
      */

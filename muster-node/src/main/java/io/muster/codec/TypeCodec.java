@@ -107,7 +107,7 @@ public final class TypeCodec<T> {
 
     /**
      * Like {@link #encode}, but accepts a sorted collection whose comparator would be lost. Used for bytes that must be
-     * the same in every release, such as the result of a write.
+     * the same in every version of Muster, such as the result of a write.
      *
      * @throws NotEncodableException if the value cannot be encoded
      */
@@ -123,8 +123,8 @@ public final class TypeCodec<T> {
     }
 
     /**
-     * Re-encodes a value as earlier releases did. They sorted more parts of a value that is stored as JSON, so use the
-     * result only for comparison.
+     * Re-encodes a value as versions up to shard level 4 may have done. They sorted more parts of a value that is
+     * stored as JSON, so use the result only for comparison.
      *
      * @throws MalformedValueException if the bytes are not a value of this type
      */

@@ -8,7 +8,7 @@
  * <p>This package is built on {@code shape}, {@code type} and {@code msgpack}. The packages {@code state} and {@code
  * view} are built on it.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's codec layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's codec layer.
  */
 @NullMarked
 package io.muster.codec;

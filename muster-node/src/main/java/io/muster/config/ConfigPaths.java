@@ -79,8 +79,8 @@ public final class ConfigPaths {
 
     /**
      * Returns the configured cluster name without quotes or a trailing comment. If the directory already holds data,
-     * returns the value as typed instead. Older releases did not strip the value, and members that still run one would
-     * reject the stripped name.
+     * returns the value as typed instead. Versions without requests between nodes may not strip the value, and members
+     * that still run one would reject the stripped name.
      */
     String clusterName(@Nullable Path directory) {
         ConfigKey<?> key = ClusterKeys.CLUSTER_NAME;
@@ -92,7 +92,7 @@ public final class ConfigPaths {
                     key.name(),
                     "'" + ConfigText.shown(typed) + "' is taken literally, because the data directory may have been"
                             + " created with that name. Write '" + ConfigText.shown(clean)
-                            + "' once all members run this release");
+                            + "' once all members run this version of Muster");
             return typed;
         }
         warnOfComment(key, typed, clean);

@@ -7,7 +7,7 @@
  * Thread-confined state is annotated with {@link io.muster.duty.ConfinedTo} and checks its
  * {@link io.muster.duty.Owner}.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's transport layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's transport layer.
  */
 @NullMarked
 package io.muster.duty;

@@ -16,7 +16,7 @@ public record PeerRecord(long directoryId, long starts, int sharedServices, int 
 
     private static final int BYTES = 2 * Long.BYTES + 2 * Integer.BYTES;
 
-    /** Decodes the reply to a {@code TOPIC} request. Ignores any bytes that a later release appends. */
+    /** Decodes the reply to a {@code TOPIC} request. Ignores any bytes that a later version appends. */
     public static PeerRecord decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new PeerRecord(in.getLong(), in.getLong(), in.getInt(), in.getInt());

@@ -30,7 +30,10 @@ public abstract class ReplayScope {
     /** Returns whether a version of Muster without {@code Replayable} may apply, or have applied, this entry. */
     protected abstract boolean isSharedWithOlder();
 
-    /** Returns whether the calling thread applies an entry whose result must be encoded as earlier versions do it. */
+    /**
+     * Returns whether the calling thread applies an entry whose result must be encoded as on nodes below
+     * {@code HandshakeInfo.LEVEL_SECRETS}.
+     */
     public static boolean needsOldEncoding() {
         ReplayScope scope = CURRENT.get();
         return scope != null && scope.isSharedWithOlder();

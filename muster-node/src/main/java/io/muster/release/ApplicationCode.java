@@ -35,8 +35,8 @@ public interface ApplicationCode {
     }
 
     /**
-     * Returns a hash of the classes that a command can reach. Earlier versions of Muster identify a release by this
-     * hash. Any thread may call this method, and it may take long.
+     * Returns a hash of the classes that a command can reach. Versions of Muster without {@link #content} identify a
+     * release by this hash. Any thread may call this method, and it may take long.
      */
     long fingerprint();
 
@@ -47,7 +47,7 @@ public interface ApplicationCode {
         return 0;
     }
 
-    /** Returns the {@link #content} as Muster 775dac3b computes it, or 0. Thread-safe. */
+    /** Returns the {@link #content} under the {@code FormerRules}, or 0. Thread-safe. */
     default long formerContent() {
         return 0;
     }

@@ -50,7 +50,10 @@ public final class LocalRelease {
         return positive(content == 0 ? hash() : new SplittableRandom(hash() ^ content).nextLong());
     }
 
-    /** Returns whether an earlier version of Muster gives this build the number {@code release}. */
+    /**
+     * Returns whether a version of Muster that hashes no files, or follows the {@code FormerRules}, gives this build
+     * the number {@code release}.
+     */
     public boolean wasKnownAs(long release) {
         return release == idWith(0) || release == idWith(code.formerContent());
     }

@@ -256,8 +256,8 @@ public final class ReleaseLedger {
     }
 
     /**
-     * Returns the preparation after an entry. Earlier versions of Muster ignore the entries of a preparation, so these
-     * entries must not change any other part of the ledger.
+     * Returns the preparation after an entry. Versions of Muster without precopies ignore the entries of a preparation,
+     * so these entries must not change any other part of the ledger.
      */
     private @Nullable Preparation preparationAfter(ReleaseEntry entry, long index) {
         Preparation open = preparation;

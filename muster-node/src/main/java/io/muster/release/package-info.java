@@ -48,7 +48,7 @@
  * <p>The rules hold when an entry is applied, not when it is appended. Any node may therefore propose any entry, any
  * number of times. Everything here is a function of the log, without clocks, I/O or threads.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.release;

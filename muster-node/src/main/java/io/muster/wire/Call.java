@@ -81,7 +81,7 @@ public sealed interface Call
 
         /**
          * Creates a query for a node's newest snapshot, which {@link SnapshotHeld} answers. The query is encoded as a
-         * chunk request with term 0, which no entry has. An older release that does not know the query therefore
+         * chunk request with term 0, which no entry has. A version of Muster that does not know the query therefore
          * answers that it has no such snapshot.
          *
          * @param least the index that the snapshot must cover

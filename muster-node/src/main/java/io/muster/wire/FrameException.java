@@ -12,7 +12,7 @@ public final class FrameException extends RuntimeException {
         TOO_LARGE,
         /** A MessagePack type byte does not match the frame layout. */
         NOT_A_FRAME,
-        /** This release does not know the frame's kind code. */
+        /** This version of Muster does not know the frame's kind code. */
         UNKNOWN_KIND,
         /** The frame kind is not allowed on this connection or in its current state. */
         MISPLACED_KIND,

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class SharedSecretTest {
-    /** Computed with Python's hashlib and OpenSSL. A different key would lock out the nodes of earlier releases. */
+    /** Computed with Python's hashlib and OpenSSL. A different key would lock out the nodes of earlier versions. */
     @Test
     void thePublicKeyDerivedFromAKnownSecretDoesNotChange() throws GeneralSecurityException {
         SharedSecret secret = SharedSecret.of(List.of("0123456789abcdef".repeat(2) + "\u00e9"));

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * result. All invariant checkers and the client oracle are enabled. Nodes are numbered from 1 and named {@code n1, n2,
  * ...}.
  *
- * <p>This class belongs to the scenario kit, which is unstable: it may change in any release.
+ * <p>This class belongs to the scenario kit, which is unstable: it may change in any version.
  */
 public final class SimCluster {
     private static final long STEP_MILLIS = 5;

@@ -4,7 +4,7 @@
  * <p>The sub-packages are layered in this order, and each may use only earlier ones: {@code model}, {@code validation},
  * {@code replica}, {@code routing}.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cdi.extension;

@@ -1,7 +1,7 @@
 /**
  * The node's gauges, registered only if MicroProfile Metrics is present.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cdi.metrics;

@@ -1,7 +1,7 @@
 /**
  * The forms in which a bean returns results that the codec cannot encode by their declared type.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cdi.result;

@@ -4,7 +4,7 @@ package io.muster.codec.msgpack;
 public enum OrderPolicy {
     /**
      * Encodes a sorted collection even if decoding will lose its order. Used for command results, whose bytes must
-     * be the same in every Muster release.
+     * be the same in every Muster version.
      */
     IGNORE,
     /** Rejects a collection that would lose its sort order, by throwing {@link NotEncodableException}. */

@@ -242,7 +242,10 @@ public final class Packer {
         sorted = sink == null;
     }
 
-    /** Makes this packer write JSON values as earlier releases did, which loses some orders and kinds of numbers. */
+    /**
+     * Makes this packer write JSON values as versions up to shard level 4 may have done, which loses some orders and
+     * kinds of numbers.
+     */
     public void useFormerJson() {
         formerJson = true;
     }

@@ -5,7 +5,7 @@
  * <p>Input is untrusted. Lengths and depth are checked before allocation, and invalid input causes a {@link
  * io.muster.codec.msgpack.MalformedValueException}, never an {@code Error}.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's codec layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's codec layer.
  */
 @NullMarked
 package io.muster.codec.msgpack;

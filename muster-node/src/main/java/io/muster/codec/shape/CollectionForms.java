@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *  form        simple name of a class of the JDK, with "-reversed" or "-caseless" for these two orders
  * </pre>
  *
- * <p>Every release reads these forms, so none can be added; {@link ContainerForms} has the others. Other comparators
+ * <p>Every version reads these forms, so none can be added; {@link ContainerForms} has the others. Other comparators
  * cannot be encoded; they are restored only if a constructor creates them.
  */
 public final class CollectionForms {

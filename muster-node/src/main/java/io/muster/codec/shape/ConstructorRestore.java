@@ -175,7 +175,7 @@ final class ConstructorRestore {
         boolean alike =
                 made.names().equals(read.names()) && (form == null || form.equals(ContainerForms.of(read.target())));
         if (!alike) {
-            // Snapshots of Muster releases without notes record neither wrappers nor immutability.
+            // Snapshots of Muster versions without notes record neither wrappers nor immutability.
             boolean synchronizes = !made.names().isEmpty() && !made.readOnly();
             return !notes.hasNotes()
                     && (synchronizes || Modifier.isFinal(fields.get(member).getModifiers()))

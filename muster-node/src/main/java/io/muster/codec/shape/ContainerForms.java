@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Names and rebuilds the kinds of collections and maps that a snapshot records in its notes. Such a name, for example
- * {@code List.of}, is a <em>form</em>. The forms include those of {@link CollectionForms}, and others that earlier
- * Muster releases cannot read as a tag.
+ * {@code List.of}, is a <em>form</em>. The forms include those of {@link CollectionForms}, and others that versions
+ * without notes cannot read as a tag.
  */
 public final class ContainerForms {
     /**

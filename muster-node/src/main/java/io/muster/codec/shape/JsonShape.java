@@ -160,10 +160,10 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
      * Returns a copy of a JSON tree in which the members of objects and the elements of sets are sorted, unless their
      * declared type has an order.
      *
-     * @param setName whether the tree's member name is that of a set field; as in earlier releases, no other array is
-     *     sorted
-     * @param forDigest whether to sort as earlier releases did, and to strip the trailing zeros that a JSON library may
-     *     drop from numbers
+     * @param setName whether the tree's member name is that of a set field; as in the former JSON format, no other
+     *     array is sorted
+     * @param forDigest whether to sort as the former JSON format does ({@code Packer.useFormerJson}), and to strip the
+     *     trailing zeros that a JSON library may drop from numbers
      */
     private @Nullable Object canonical(
             @Nullable Object tree, JsonPosition position, boolean setName, boolean forDigest) {

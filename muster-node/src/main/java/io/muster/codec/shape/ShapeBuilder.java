@@ -92,7 +92,7 @@ public final class ShapeBuilder {
     }
 
     /**
-     * Returns true if this builder accepts every type that this Muster release can encode. Returns false if it accepts
+     * Returns true if this builder accepts every type that this Muster version can encode. Returns false if it accepts
      * only the types that all releases can encode.
      */
     boolean allTypes() {

@@ -66,7 +66,7 @@ public final class ShapeCache {
         return foreign.containsKey(type);
     }
 
-    /** Returns an empty cache that accepts only the types that every Muster release can encode. */
+    /** Returns an empty cache that accepts only the types that every Muster version can encode. */
     public ShapeCache original() {
         return new ShapeCache(foreign, false, null);
     }

@@ -29,8 +29,9 @@ final class Singletons {
     private Singletons() {}
 
     /**
-     * Returns a decoded key, or a copy if it is a singleton that {@code keys} already contains. An earlier Muster
-     * release decoded a separate copy for each write, so its snapshots may hold several copies as distinct keys.
+     * Returns a decoded key, or a copy if it is a singleton that {@code keys} already contains. A version below
+     * {@code HandshakeInfo.LEVEL_SECRETS} may have decoded a separate copy for each write, so its snapshots may hold
+     * several copies as distinct keys.
      */
     @SuppressWarnings("ReferenceEquality") // identity is what defines a singleton
     static @Nullable Object distinctKey(@Nullable Object key, Set<Object> keys) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a snapshot records about one value besides its content. Notes are stored apart from the values, so that a Muster
- * release that does not know them can still read the values.
+ * version that does not know them can still read the values.
  *
  * <pre>
  *  [int position, int id] or [int position, int id, int flags, str form, int capacity, [str wrapper, ...]]
@@ -123,7 +123,7 @@ record Note(long position, int id, int flags, String form, int capacity, List<St
             in.end();
             note = new Note(note.position, note.id, flags, form, capacity, List.copyOf(wrappers));
         }
-        // A later release may append parts.
+        // A later version may append parts.
         for (int i = 6; i < parts; i++) {
             in.skip();
         }

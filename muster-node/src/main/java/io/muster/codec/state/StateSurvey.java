@@ -94,7 +94,7 @@ final class StateSurvey implements LiveState.Survey {
 
     /**
      * Surveys states that are saved to undo a write. A failure to save them is the result of that write, so it must be
-     * the same in every release: writing them refuses a subclass, and this method throws nothing.
+     * the same in every version of Muster: writing them refuses a subclass, and this method throws nothing.
      */
     static StateSurvey forRollback(Collection<LiveState> states) {
         return new StateSurvey(Purpose.ROLLBACK, states).add(states);
@@ -319,7 +319,7 @@ final class StateSurvey implements LiveState.Survey {
                         "",
                         "an instance of the subclass " + value.getClass().getName() + ", which member " + older
                                 + " may not be able to restore",
-                        "Start that member with this release of Muster, or remove it");
+                        "Start that member with this version of Muster, or remove it");
             }
             return purpose == Purpose.ROLLBACK ? declared : state.subclasses().of(value.getClass());
         }

@@ -92,7 +92,7 @@ public final class Losses implements AutoCloseable {
 
     /**
      * Restores the state from before a failed write, and logs lost elements. Refusing them would halt every replica at
-     * that entry, also in a log that an earlier version of Muster has applied.
+     * that entry, also in a log that a version of Muster without the check for lost elements has applied.
      */
     public static void undo(Runnable restore) {
         try (Losses losses = observe()) {

@@ -13,7 +13,7 @@ public record BackupRequest(byte operation, long attempt, int group, long number
     public static final String TOPIC = "muster.backup";
 
     /**
-     * The request topic that nodes of the previous Muster release use to fetch a snapshot for a backup. They send only
+     * The request topic that nodes without {@link #TOPIC} use to fetch a snapshot for a backup. They send only
      * the operations {@link #OPEN}, {@link #READ} and {@link #CLOSE}.
      */
     static final String OLD_TOPIC = "muster.placement.snapshot";

@@ -37,8 +37,8 @@ public final class OnlineBackup {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
     /**
-     * The maximum number of attempts at a backup while some members run an older Muster release. Such members cannot
-     * pause writes, which a backup may need in order to capture all groups consistently.
+     * The maximum number of attempts at a backup while some members do not serve {@link BackupRequest#TOPIC}. Such
+     * members cannot pause writes, which a backup may need in order to capture all groups consistently.
      */
     private static final int ATTEMPTS_WITH_OUTDATED = 3;
 
@@ -119,7 +119,7 @@ public final class OnlineBackup {
             if (attempts >= ATTEMPTS_WITH_OUTDATED && !outdated.isEmpty()) {
                 throw new BackupException(
                         BackupException.Reason.REFUSED,
-                        "the nodes " + outdated + " run an older release, which cannot take part in a consistent"
+                        "the nodes " + outdated + " run an older version, which cannot take part in a consistent"
                                 + " backup: finish the rolling restart, or call one of these nodes",
                         null);
             }

@@ -5,7 +5,7 @@
  * fetches those of placed shards from the {@code SnapshotLender} of another node. A restore is part of the first start
  * of a node: see {@code storage.StagedBackup} and {@code bootstrap.RestoreFormation}.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.backup;

@@ -1,7 +1,7 @@
 /**
  * Cluster formation and repair before the log opens.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.bootstrap;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The reason for which a leader refuses a forwarded call. The reply carries its number, and the leader's message for
  * people to read.
  *
- * <p>Older nodes send no number and recognize a refusal by its message. So each message must keep the prefix and the
+ * <p>A node that sends no number recognizes a refusal by its message. So each message must keep the prefix and the
  * phrase that its constant names. A node that receives an unknown number also falls back on the message.
  */
 public enum RefusalCode {

@@ -3,7 +3,7 @@
  *
  * <p>A caller's thread creates a call. The event loop or an applier completes it.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.call;

@@ -1,7 +1,7 @@
 /**
  * Code that runs on a caller's thread: group handles, reads, status and conditions.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.client;

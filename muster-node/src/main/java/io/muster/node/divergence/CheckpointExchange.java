@@ -81,7 +81,7 @@ final class CheckpointExchange {
         if (sameBuild && report.checkpoint().trail() != null) {
             history.requestDigest();
         }
-        // An older Muster version sends no trail to a replica with other classes, so assume an empty one.
+        // A version that reports no build sends no trail to a replica with other classes, so assume an empty one.
         boolean silent = !sameClasses && report.build() == 0;
         Checkpoint theirs = report.checkpoint().comparable(sameClasses);
         Checkpoint kept = silent ? theirs.withTrail(Payload.EMPTY) : theirs;

@@ -24,9 +24,9 @@ public sealed interface PeerMessage {
 
     /**
      * A message with the hashes of the sender's state and command results at one log index, for comparison with the
-     * receiver's. {@code release} identifies the sender's application version.
+     * receiver's. {@code release} identifies the sender's release of the application.
      *
-     * <p>The other components follow the fields that older versions read, and are absent in their reports.
+     * <p>The other components come last, and a version that does not compare builds neither reads nor sends them.
      *
      * @param build the fingerprint of all code that the sender's commands can run, or 0 if it is not known
      * @param writes the writes that were applied during a rollout after which the states have yet to agree
@@ -39,8 +39,9 @@ public sealed interface PeerMessage {
     }
 
     /**
-     * An earlier version's request for one chunk of a healthy peer's serialized state. The state must include at least
-     * the entries up to log index {@code least}. A request with offset 0 starts a new transfer.
+     * The request of a version without {@code StandingExchange} for one chunk of a healthy peer's serialized state. The
+     * state must include at least the entries up to log index {@code least}. A request with offset 0 starts a new
+     * transfer.
      */
     record Ask(long release, long transfer, long least, int offset) implements PeerMessage {}
 

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the encoded state to one diverged peer at a time. Only earlier versions of Muster ask for it this way. */
+/**
+ * Serves the encoded state to one diverged peer at a time. Only versions without {@code StandingExchange}, which
+ * announce no handshake level, ask for it this way.
+ */
 final class StateDonor {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final long KEEP_NANOS = Duration.ofSeconds(10).toNanos();

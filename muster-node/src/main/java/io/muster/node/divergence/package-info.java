@@ -4,7 +4,7 @@
  * <p>The checks run on the applier of their group. The Raft core is not involved: a diverged replica still has a
  * correct log, so it keeps voting and acknowledging.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.divergence;

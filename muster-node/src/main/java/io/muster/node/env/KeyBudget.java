@@ -9,7 +9,8 @@ public final class KeyBudget {
     /** How long the computed total size of all keys is cached, because a node may have thousands of groups. */
     private static final long REUSE_MILLIS = 100;
     /**
-     * The extra bytes of heap that one key needed in earlier releases, which stored keys as objects and had no budget.
+     * The extra bytes of heap that one key needed in the versions that stored keys as objects and had no budget. They
+     * announce no handshake level.
      */
     private static final int UNPACKED_OVERHEAD = 180;
 
@@ -24,7 +25,7 @@ public final class KeyBudget {
      * Creates a budget.
      *
      * @param unpackedMax the budget is not enforced while the keys, if stored as objects, would need fewer bytes than
-     *     this. Large results that fitted in earlier releases are thus not refused
+     *     this. Large results that fitted in the versions without a budget are thus not refused
      */
     public KeyBudget(long maxBytes, long unpackedMax) {
         this.maxBytes = maxBytes;

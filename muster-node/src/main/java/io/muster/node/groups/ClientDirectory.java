@@ -112,7 +112,7 @@ public final class ClientDirectory {
         return out.toByteArray();
     }
 
-    /** Passes the reports of a member to the groups of this client. Later releases may append to the message. */
+    /** Passes the reports of a member to the groups of this client. Later versions may append to the message. */
     public void receive(long leader, byte[] message) {
         try {
             Unpacker in = new Unpacker(message);

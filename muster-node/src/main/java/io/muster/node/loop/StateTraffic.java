@@ -73,7 +73,7 @@ final class StateTraffic {
             }
         } else if (reply.token() == MemberSchemas.TOKEN && schemas != null) {
             schemas.onSchema(peer, reply.payload());
-            // A peer that sends a schema can also restore subclasses from snapshots. Older releases can do neither.
+            // A peer that sends a schema can also restore subclasses from snapshots. A version that sends none cannot.
             markCurrent(peer);
         } else if (reply.token() == StandingExchange.TOKEN) {
             standings.onReport(peer, reply.payload());

@@ -3,7 +3,7 @@
  *
  * <p>All classes run on the event loop.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.membership;

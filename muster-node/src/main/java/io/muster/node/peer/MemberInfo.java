@@ -132,7 +132,7 @@ public record MemberInfo(String id, String address, long directoryId, boolean aw
     }
 
     /**
-     * Decodes a member's details from bytes written by {@link #encode}. Unknown fields, which a newer release may have
+     * Decodes a member's details from bytes written by {@link #encode}. Unknown fields, which a newer version may have
      * added, are skipped.
      *
      * @throws MalformedValueException if the bytes are malformed

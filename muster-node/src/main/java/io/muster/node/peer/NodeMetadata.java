@@ -92,8 +92,8 @@ public record NodeMetadata(
             if (now.starts <= starts) {
                 return recorded + ", and this is start " + now.starts;
             }
-            // Finds no evidence if the list does not reach back far enough. Older releases report no earlier
-            // incarnations.
+            // Finds no evidence if the list does not reach back far enough. It is empty if the peer's version has no
+            // incarnations in its handshake.
             long back = now.starts - starts - 1;
             return back >= earlier.size() || earlier.get((int) back) == incarnation
                     ? null

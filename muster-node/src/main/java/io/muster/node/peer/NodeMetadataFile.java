@@ -120,8 +120,8 @@ public final class NodeMetadataFile {
         Map<Long, NodeMetadata.PeerIdentity> met = new TreeMap<>();
         int count = Math.min(NodeMetadata.PEERS_MAX, bytes.getInt(at + 44));
         for (int entry = at + HEAD; entry < at + HEAD + 32 * count; entry += 32) {
-            // The offset of the peer's hash of the services. Older releases write zeros there, which resets it to
-            // unknown.
+            // The offset of the peer's hash of the services. Versions without this field write zeros there, which
+            // resets it to unknown.
             int services = HEAD + 32 * count + (entry - at - HEAD) / 8;
             met.put(
                     bytes.getLong(entry),
@@ -131,7 +131,7 @@ public final class NodeMetadataFile {
                             bytes.getLong(entry + 24),
                             services < INCARNATIONS ? bytes.getInt(at + services) : 0));
         }
-        // Older releases wrote zeros in place of the incarnations, which gives an empty list.
+        // Versions that record no incarnations wrote zeros in their place, which gives an empty list.
         List<Long> incarnations = IntStream.range(0, NodeMetadata.INCARNATIONS_MAX)
                 .mapToObj(start -> bytes.getLong(at + INCARNATIONS + 8 * start))
                 .takeWhile(incarnation -> incarnation != 0)

@@ -15,7 +15,7 @@
  *
  * <p>The event loop owns this state. Other threads read published copies.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.peer;

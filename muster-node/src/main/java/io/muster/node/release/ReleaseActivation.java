@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the first release of a group may open. Earlier versions of Muster halt at a release entry. All
- * members that keep state must therefore have {@code muster.release} enabled, and must run the code that has applied
- * the commands so far.
+ * Finds out whether the first release of a group may open. Versions of Muster that do not serve {@link ReleaseRequests}
+ * halt at a release entry. All members that keep state must therefore have {@code muster.release} enabled, and must run
+ * the code that has applied the commands so far.
  *
  * <p>A group that has never had a command does not wait for equal code. If the group is also new to this node, it does
  * not wait for absent members either. A new cluster thus has releases from its first write.
@@ -70,7 +70,7 @@ final class ReleaseActivation {
             String member = "member '" + ReleasedGroup.nameOf(view, each.getKey()) + "' ";
             CompletableFuture<byte[]> answer = each.getValue();
             if (answer.isCompletedExceptionally() && !ReleaseRequests.isDeclined(answer)) {
-                // A member that is alive but has not answered yet may run an earlier version.
+                // A member that is alive but has not answered yet may run a version without releases.
                 possible &= !group.node().alive(each.getKey());
                 found = unused && (group.state().startedEmpty() || !group.hasKey())
                         ? found

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 1 release, int wanted            the release of the node, or 0 if it asks for none; then the outline of the
- *                                  wanted release, if the node has it. Earlier versions send and answer neither
+ *                                  wanted release, if the node has it. Versions without precopies send
+ *                                  no wanted release, and answer with no outline.
  *                                  If wanted is the negated release of the node, what {@link ReleaseLabels}
  *                                  encodes takes the place of the outline
- * 2 snapshot, int least index      how earlier versions ask for {@link Resync#answer}
+ * 2 snapshot, int least index      how versions without standings ask for {@link Resync#answer}
  * </pre>
  */
 final class ReleaseRequests {

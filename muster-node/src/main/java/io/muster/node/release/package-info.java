@@ -5,7 +5,7 @@
  * <p>No node coordinates the others. Each {@link io.muster.node.release.ReleaseAgent} compares the log with what its
  * node runs, and proposes the entry that is missing until the log shows it.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.release;

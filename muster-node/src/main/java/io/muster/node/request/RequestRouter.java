@@ -289,7 +289,7 @@ public final class RequestRouter {
             onResponse(peer, response);
             return true;
         }
-        // The sender may have restarted with an older release since its request.
+        // The sender may have restarted since its request, with a version whose handshake accepts no requests.
         return acceptsRequests(peer) && node.send(peer, response);
     }
 

@@ -3,7 +3,7 @@
  * replica that differs, the recovery from a failed write, a standby and an operator's choice all use {@link
  * io.muster.node.resync.Resync}.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.resync;

@@ -66,7 +66,8 @@ public final class StoppingPeers {
                     found.stopping.add(NodeKey.of(answer.getKey()));
                 }
             } catch (ExecutionException | TimeoutException e) {
-                // An older release refuses the request. That shows that it is running, so it does not count as silent.
+                // A version that does not serve TOPIC refuses the request. That shows that it is running, so it does
+                // not count as silent.
                 if (!(e.getCause() instanceof RequestException refused)
                         || refused.reason() == RequestException.Reason.UNREACHABLE
                         || refused.reason() == RequestException.Reason.NO_RESPONSE) {
@@ -83,7 +84,7 @@ public final class StoppingPeers {
 
     /**
      * Returns whether a peer has reported that it is shutting down. Until it has, this method periodically sends the
-     * peer a query, without waiting for the reply. Always returns false for a peer whose Muster release does not
+     * peer a query, without waiting for the reply. Always returns false for a peer whose Muster version does not
      * support the query.
      */
     public boolean contains(String peer) {

@@ -3,7 +3,7 @@
  *
  * <p>An applier holds a group's write lock while it applies a batch. Queries share the read lock.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.state;

@@ -3,7 +3,7 @@
  *
  * <p>The thread {@code muster-log} owns the log. The thread {@code muster-bg} prepares and checks segments.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.storage;

@@ -64,8 +64,8 @@ final class TurnPeers {
     }
 
     /**
-     * Tells the reachable members this replica's ticket, and returns their answers. Witnesses and older versions of
-     * Muster are left out. A member that may be up and answers too late counts as taking its turn.
+     * Tells the reachable members this replica's ticket, and returns their answers. Witnesses and members that do not
+     * serve {@link #TOPIC} are left out. A member that may be up and answers too late counts as taking its turn.
      */
     List<Peer> announce(long own) throws InterruptedException {
         ticket = own;
@@ -132,8 +132,8 @@ final class TurnPeers {
         GroupStateMachine state = group.state();
         ReplicaStanding known = state.peers().of(peer, now);
         if (known.isAvailable()) {
-            // Derives the peer's standing from its ticket. Its own report arrives later, and earlier versions send
-            // none.
+            // Derives the peer's standing from its ticket. Its own report arrives later, and versions without
+            // StandingExchange send none.
             ReplicaStanding.Kind kind = theirs == TAKING ? ReplicaStanding.Kind.SAVING : ReplicaStanding.Kind.SERVING;
             state.peers().record(peer, new ReplicaStanding(kind, known.verdict()), now);
         }

@@ -32,7 +32,7 @@
  *
  * <p>{@code RunningWrite} acts in the first three states, and {@code StoppedWrite} in the others.
  *
- * <p>This package is internal: it may change in any release. It belongs to the node's runtime layer.
+ * <p>This package is internal: it may change in any version. It belongs to the node's runtime layer.
  */
 @NullMarked
 package io.muster.node.voiding;

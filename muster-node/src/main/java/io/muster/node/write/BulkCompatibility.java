@@ -65,7 +65,7 @@ public final class BulkCompatibility {
 
     /**
      * Returns the exception that refuses a bulk write (several commands in one log entry) if the leader's Muster
-     * release is too old for it. Returns null if the write may be forwarded to the leader.
+     * version is too old for it. Returns null if the write may be forwarded to the leader.
      */
     @Nullable
     MusterException refusalToForward(long leader, CommandId id) {
@@ -75,10 +75,10 @@ public final class BulkCompatibility {
     }
 
     /**
-     * Returns whether a peer runs a Muster release that is too old for bulk writes; false if it has never connected.
+     * Returns whether a peer runs a Muster version that is too old for bulk writes; false if it has never connected.
      *
      * <p>The handshake does not state whether a peer supports bulk writes. It does state whether the peer supports
-     * node-to-node requests. Every release with node-to-node requests also has bulk writes, so this method tests that
+     * node-to-node requests. Every version with node-to-node requests also has bulk writes, so this method tests that
      * flag.
      */
     private boolean isOlder(long peer) {

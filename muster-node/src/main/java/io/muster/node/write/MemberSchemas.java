@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ConfinedTo("loop")
 public final class MemberSchemas {
-    /** The correlation id of the reply that carries a schema. No call has it, so an older version ignores the reply. */
+    /**
+     * The correlation id of the reply that carries a schema. No call has it, so a version that sends no schemas ignores
+     * the reply.
+     */
     public static final long TOKEN = Long.MIN_VALUE + 2;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);

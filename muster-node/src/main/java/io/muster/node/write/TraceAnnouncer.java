@@ -7,7 +7,10 @@ import io.muster.wire.DirectCall;
 
 /** Tells all nodes the span of a traced write just before the write is sent, so that their spans join its trace. */
 final class TraceAnnouncer {
-    /** The correlation id of an announcement. No request has it in practice, so an older node's refusal is ignored. */
+    /**
+     * The correlation id of an announcement. No request has it in practice, so the refusal of a node that does not
+     * serve the topic is ignored.
+     */
     private static final long TOKEN = Long.MIN_VALUE;
 
     private static final int TIMEOUT_MILLIS = 1000;

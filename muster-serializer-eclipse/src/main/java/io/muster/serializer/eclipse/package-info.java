@@ -1,7 +1,7 @@
 /**
  * Saves {@link io.muster.ObjectGraph} fields with Eclipse Serializer.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.serializer.eclipse;

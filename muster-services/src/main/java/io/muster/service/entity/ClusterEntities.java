@@ -93,7 +93,8 @@ public interface ClusterEntities {
      * @param type the name of the entity type
      * @param id the id of the entity
      * @return false if the entity has no saved state
-     * @throws ServiceException if a stored call of the entity is due or running, or a member runs an older release
+     * @throws ServiceException if a stored call of the entity is due or running, or a member runs an older version of
+     *     Muster
      */
     default boolean deleteState(String type, String id) {
         throw new UnsupportedOperationException("this implementation does not delete states");

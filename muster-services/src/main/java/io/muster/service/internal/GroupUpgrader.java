@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Raises a service group to the command level of its upgrade command, once all members support that level. The group
- * reaches any higher level only with the first command that needs it, so an older Muster version can read the state
- * until then. This class is thread-safe.
+ * reaches any higher level only with the first command that needs it, so a version of Muster without that level can
+ * read the state until then. This class is thread-safe.
  *
  * @param <C> the sealed type of the commands
  */
@@ -139,7 +139,7 @@ final class GroupUpgrader<C> {
                     ServiceCodes.GROUP_LEVEL_TOO_LOW,
                     ServiceException.Reason.UNAVAILABLE,
                     "this operation of the " + state.kind() + " needs command level " + needed + ", but member '"
-                            + member.get() + "' is absent or runs an older release: start or upgrade it, or remove it");
+                            + member.get() + "' is absent or runs an older version: start or upgrade it, or remove it");
         }
     }
 

@@ -73,7 +73,7 @@ public final class MemberLevels {
                 && warned.compareAndSet(false, true)) {
             Driver.LOG.log(
                     Level.WARNING,
-                    warning + " behave as in the previous release, because member '" + unconfirmed.get()
+                    warning + " behave as in the previous version of Muster, because member '" + unconfirmed.get()
                             + "' is absent or has not been upgraded: upgrade it, or remove it");
         }
         return !members.isEmpty() && unconfirmed.isEmpty();
@@ -87,7 +87,7 @@ public final class MemberLevels {
         try {
             write.run();
         } catch (NotReadyException e) {
-            // The leader has met a member of an older release. The group's other work must continue.
+            // The leader has met a member that lacks the command. The group's other work must continue.
             Driver.LOG.log(Level.DEBUG, () -> group + " keeps its level: " + e.getMessage());
         }
     }

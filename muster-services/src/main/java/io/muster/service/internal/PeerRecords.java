@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The records that the reachable members have stored about an absent member. If that member has been rolled back to an
- * older Muster version and has served with it, a majority has met it since. The records of any majority therefore
- * reveal the rollback.
+ * The records that the reachable members have stored about an absent member. If that member has been rolled back to a
+ * version of Muster with a lower command level and has served with it, a majority has met it since. The records of any
+ * majority therefore reveal the rollback.
  *
  * @param known the records of the members that have met the absent one
  * @param services the hash of the commands of this node's services, or 0 if it is unknown

@@ -21,7 +21,7 @@ public interface ServiceLogic<C, R> {
         return null;
     }
 
-    /** Returns the newest level of commands that this build applies. A release that adds commands raises it by one. */
+    /** Returns the newest level of commands that this build applies. A version that adds commands raises it by one. */
     default int level() {
         return 1;
     }

@@ -229,7 +229,7 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler 
         publishedLevel = tables.level();
         if (publishedLevel > logic.level()) {
             throw new IllegalStateException("the service '" + kind + "' has applied commands of level " + publishedLevel
-                    + ", and this build supports " + logic.level() + ": deploy the newer release");
+                    + ", and this build supports " + logic.level() + ": deploy the newer version of Muster");
         }
     }
 

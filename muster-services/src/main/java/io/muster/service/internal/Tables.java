@@ -134,8 +134,8 @@ public final class Tables {
     }
 
     /**
-     * Captures the state for a snapshot. Empty tables and counters are left out, so an older Muster version can load
-     * the snapshot until a new one is used.
+     * Captures the state for a snapshot. Empty tables and counters are left out, so a version of Muster that lacks one
+     * can load the snapshot until it is used.
      */
     StateWriter freeze() {
         Map<String, Consumer<Packer>> numbers = new TreeMap<>();
@@ -200,6 +200,6 @@ public final class Tables {
 
     private static IllegalStateException newer(String what) {
         return new IllegalStateException(
-                "the snapshot of a service has " + what + ": deploy the release that wrote it");
+                "the snapshot of a service has " + what + ": deploy the version of Muster that wrote it");
     }
 }

@@ -86,7 +86,7 @@ public final class WorkflowOperations {
 
     /**
      * Returns an execution with its data. Values and stack traces are empty for a caller with the monitor role, and if
-     * the node runs an older release. The steps are read after the description, so they may be newer.
+     * the node runs an older version of Muster. The steps are read after the description, so they may be newer.
      */
     public WorkflowDetails details(String type, String key) {
         Map<?, ?> run = endpoints.value(Map.class, Operation.WORKFLOWS_EXECUTION.with(type, key));
@@ -137,7 +137,10 @@ public final class WorkflowOperations {
                 field(signal, "request", Boolean.class, false));
     }
 
-    /** Returns a field, or {@code absent} if it is missing. A node of an older release sends fewer fields. */
+    /**
+     * Returns a field, or {@code absent} if it is missing. A node sends only the fields that its version of Muster
+     * knows.
+     */
     private static <T> T field(Map<?, ?> object, String name, Class<T> type, T absent) {
         Object value = object.get(name);
         return value == null ? absent : Json.as(value, type);
@@ -283,8 +286,8 @@ public final class WorkflowOperations {
     }
 
     /**
-     * Returns the parameters of a start. It omits options with default values, because an older release refuses unknown
-     * parameters.
+     * Returns the parameters of a start. It omits options with default values, because a node refuses the parameters
+     * that its version of Muster does not know.
      */
     static List<@Nullable Object> startParameters(@Nullable String input, StartOptions options) {
         String deadline = options.deadline()

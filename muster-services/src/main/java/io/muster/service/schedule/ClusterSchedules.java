@@ -56,7 +56,7 @@ public interface ClusterSchedules {
      * application registers at its start returns with the next start of a node.
      *
      * @param name the name of the schedule
-     * @throws io.muster.ServiceException with {@code CONFLICT} while a member runs an older release
+     * @throws io.muster.ServiceException with {@code CONFLICT} while a member runs an older version of Muster
      */
     default void delete(String name) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot delete schedules");

@@ -1,7 +1,7 @@
 /**
  * The invariant checkers of the simulator, one class per invariant. Each class comment names the invariant's id.
  *
- * <p>This package is internal: it may change in any release. The types that the unstable scenario kit exposes are
+ * <p>This package is internal: it may change in any version. The types that the unstable scenario kit exposes are
  * equally unstable.
  *
  * <p>Checkers see nodes only through {@link io.muster.testing.checker.NodeView}.

@@ -1,7 +1,7 @@
 /**
  * File operations of the test kit and the benchmarks.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.testing.files;

@@ -3,7 +3,7 @@
  * {@link io.muster.testing.MusterTest}. This is the only package of the test kit that uses the CDI and MicroProfile
  * Config APIs, which the user's class path provides. Everything runs on the test thread.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.testing.host;

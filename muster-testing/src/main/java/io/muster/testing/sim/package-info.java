@@ -1,7 +1,7 @@
 /**
  * Simulated time, network, disks and nodes, all determined by one seed.
  *
- * <p>This package is internal: it may change in any release. Tests can use it through {@code SimCluster} as the
+ * <p>This package is internal: it may change in any version. Tests can use it through {@code SimCluster} as the
  * scenario kit, which is unstable.
  *
  * <p>Everything runs on the thread that calls {@link io.muster.testing.sim.SimScheduler#runNext}. The nodes run the

@@ -1,7 +1,7 @@
 /**
  * The replicated beans, methods and problems that deployment found.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cdi.extension.model;

@@ -180,7 +180,8 @@ public final class BeanStateMachine
     private byte[] failure(WriteMethod method, Exception exception, ApplyContext context) {
         ZonedTimes.rethrowIfZoneIsUnknown(exception);
         if (!events.isReplayed(context.index(), context.term())) {
-            // Only for new entries: earlier versions returned such an error as the result, and a replay must match.
+            // Only for new entries: versions before shard level 4 may have returned such an error as the result, and a
+            // replay must match.
             ResultCodec.rethrowLocalError(exception);
         }
         byte[] outcome = ResultCodec.failure(method, exception);

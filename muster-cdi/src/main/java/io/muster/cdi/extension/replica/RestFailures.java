@@ -16,8 +16,8 @@ final class RestFailures {
     private static final String RESPONSE = PACKAGE + "core.Response";
 
     /**
-     * The standard exception classes and the status that each implies. An implied status is not stored, as in earlier
-     * releases.
+     * The standard exception classes and the status that each implies. An implied status is not stored, so the bytes
+     * equal those of versions that store no status.
      */
     private static final Map<String, Integer> STANDARD = Map.ofEntries(
             Map.entry(PACKAGE + "BadRequestException", 400),

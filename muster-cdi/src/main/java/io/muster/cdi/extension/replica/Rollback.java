@@ -35,8 +35,8 @@ final class Rollback {
         try {
             save(scopes.withHolders(bean));
         } catch (RuntimeException e) {
-            // Save only the beans that the write can change. Earlier releases ran the write even if another bean could
-            // not be saved, so a stored entry must still run.
+            // Save only the beans that the write can change. Versions up to shard level 4 may have run the write even
+            // if another bean could not be saved, so a stored entry must still run.
             save(scopes.changedBy(bean));
         }
     }

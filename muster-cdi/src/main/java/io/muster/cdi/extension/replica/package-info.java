@@ -1,7 +1,7 @@
 /**
  * Replicated beans as a state machine: command dispatch, state and results.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cdi.extension.replica;

@@ -130,8 +130,8 @@ final class CallModel {
     }
 
     /**
-     * Returns the kind of non-determinism that a call introduces. Earlier releases accepted calendars, so they count
-     * only in {@code LocalValueCheck}, which can report them as warnings.
+     * Returns the kind of non-determinism that a call introduces. Versions with only the basic analysis accepted
+     * calendars, so they count only in {@code LocalValueCheck}, which can report them as warnings.
      */
     private Optional<Kind> kind(ClassFile.Use use) {
         return local != null && Nondeterminism.createsCalendar(use)

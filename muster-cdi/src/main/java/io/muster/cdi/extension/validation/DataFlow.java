@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>It interprets the application's code and uses {@link JdkModel} for the JDK. Any other code is assumed to change
  * nothing and to be deterministic, because a false error would stop a correct application.
  *
- * <p>A <em>basic</em> analysis finds what earlier releases refused, so its errors can stop any node. A
- * <em>thorough</em> one follows more: arguments, subclasses, libraries' results and values that pass through fields.
- * Running applications may have what it finds, so that must not stop an existing cluster.
+ * <p>A <em>basic</em> analysis finds what versions without the thorough one already refused, so its errors can stop any
+ * node. A <em>thorough</em> one follows more: arguments, subclasses, libraries' results and values that pass through
+ * fields. Running applications may have what it finds, so that must not stop an existing cluster.
  */
 final class DataFlow {
     private static final int STEPS_MAX = 300_000;
@@ -102,7 +102,7 @@ final class DataFlow {
      * @param sources all non-deterministic inputs
      * @param reached for each input that affects the state or the result, a description of what it affects
      * @param neverAccepted the inputs that come from a bean field that is neither state, transient nor injected; no
-     *     earlier release deployed a bean with such an input
+     *     version of Muster has deployed a bean with such an input
      * @param thrown the classes of the exceptions that the code creates and does not catch
      * @param lateException describes a thrown exception that can follow a change of the state, or is null
      */

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * (problems 1120 to 1122, 1128, 1129 and 1132), and then starts the checks of copies.
  *
  * <p>The check needs bean resolution, so it runs after {@link FlowCheck}. A finding that certainly loses or forks data
- * is a {@link Severity#HAZARD}, unless earlier releases refused it too.
+ * is a {@link Severity#HAZARD}, unless versions without the thorough analysis refused it too.
  */
 public final class LocalValueCheck {
     private final ReplicatedBean<?> bean;

@@ -1,7 +1,7 @@
 /**
  * Reading and checking of bean classes at deployment.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.cdi.extension.validation;

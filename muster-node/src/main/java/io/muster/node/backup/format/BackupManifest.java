@@ -32,7 +32,8 @@ public record BackupManifest(
 
     /**
      * Creates the manifest, which is the header, of a new backup. A backup without a description, compression or
-     * encryption uses format version 1, so that older Muster releases can restore it. Any other backup uses version 2.
+     * encryption uses format version 1, so that versions of Muster that read only that format can restore it. Any other
+     * backup uses version 2.
      */
     static BackupManifest of(Instant time, MusterConfig.Node node, List<Backup.Part> parts, BackupOptions options) {
         return new BackupManifest(

@@ -149,7 +149,7 @@ final class DirectClient {
             if (e.reason() != RequestException.Reason.NOT_SERVED) {
                 throw e;
             }
-            // The node runs an earlier Muster version, which does not serve nested requests.
+            // The node runs a version of Muster that does not serve NestedRequest.TOPIC.
             return sendPlain(node, request, limit);
         }
     }

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A request that sends, probes or withdraws a call from one entity to another, for deadlock detection. These requests
- * have their own topic, which nodes with an earlier Muster version refuse without any effect.
+ * have their own topic, which nodes without deadlock detection refuse without any effect.
  */
 sealed interface NestedRequest {
     /** The topic of these requests. */

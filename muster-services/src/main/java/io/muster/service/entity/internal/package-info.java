@@ -1,7 +1,7 @@
 /**
  * Runs entities on the leaders of their shards, and implements their clients.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.service.entity.internal;

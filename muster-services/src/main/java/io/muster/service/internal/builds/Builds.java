@@ -394,7 +394,7 @@ public final class Builds {
         return Driver.IDLE;
     }
 
-    /** Sends this node's history, and merges the member's. A member with an earlier version of Muster has none. */
+    /** Sends this node's history, and merges the member's. A member that does not serve {@link #TOPIC} has none. */
     private CompletableFuture<?> exchange(Started now, String member) {
         long revision = history.revision();
         byte[] own = HistoryFile.CODEC.encode(history.entries());

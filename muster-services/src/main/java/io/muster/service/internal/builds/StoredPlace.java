@@ -73,7 +73,7 @@ public final class StoredPlace {
             return StoredTypes.decode(Base64.getDecoder().decode(theirs)).misreadBy(types).stream()
                     .findFirst();
         } catch (IllegalArgumentException | MalformedValueException unknownForm) {
-            // A later release may describe types in another form. That must not stop this node.
+            // A later version may describe types in another form. That must not stop this node.
             return Optional.empty();
         }
     }

@@ -140,8 +140,8 @@ public final class ProblemMonitor {
     }
 
     /**
-     * Asks a member for its report. For a member with an earlier Muster version, the report is derived from its status.
-     * For one that runs neither services nor the management API, it is empty.
+     * Asks a member for its report. For a member that does not serve {@link #TOPIC}, the report is derived from its
+     * status. For one that runs neither services nor the management API, it is empty.
      */
     private CompletableFuture<Report> ask(String member, byte[] question, String group) {
         return send(member, TOPIC, question, Report.class)

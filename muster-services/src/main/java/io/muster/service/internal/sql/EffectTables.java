@@ -158,8 +158,7 @@ final class EffectTables {
     }
 
     /**
-     * Adds the sweep's index to a {@code muster_effect} that an earlier Muster version created. No transaction may be
-     * open.
+     * Adds the sweep's index to a {@code muster_effect} that was created without it. No transaction may be open.
      */
     void index() throws SQLException {
         if (dialect instanceof PostgresDialect) {

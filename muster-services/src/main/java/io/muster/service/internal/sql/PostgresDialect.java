@@ -43,7 +43,8 @@ final class PostgresDialect implements Dialect {
     /** Takes an advisory lock, because concurrent creations of one table fail despite {@code if not exists}. */
     @Override
     public void lockCreation(Connection connection) throws SQLException {
-        // One lock covers all tables. Its key is the one that earlier Muster versions use.
+        // One lock covers all tables. Its key must not change, because nodes of different versions must exclude each
+        // other.
         Statements.execute(connection, "select pg_advisory_xact_lock(hashtext('muster_effect'))");
     }
 

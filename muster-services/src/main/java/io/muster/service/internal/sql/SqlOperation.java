@@ -116,7 +116,9 @@ public record SqlOperation(
         boolean header = hasHeader(bytes);
         String writer = header
                 ? otherWriter(ByteBuffer.wrap(bytes, 1, HEADER_BYTES - 1))
-                : row.created() < recovery * 1000 ? "an older release, which did not record the operation" : null;
+                : row.created() < recovery * 1000
+                        ? "an older version of Muster, which did not record the operation"
+                        : null;
         if (writer == null) {
             StepOwner named = ownerIn(bytes);
             int start = HEADER_BYTES + (named == null ? 0 : 1 + named.encoded().length);

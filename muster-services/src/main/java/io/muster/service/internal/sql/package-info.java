@@ -1,7 +1,7 @@
 /**
  * Commits the SQL of a step exactly once. The database remembers the outcome of the step, and the log copies it.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.service.internal.sql;

@@ -1,7 +1,7 @@
 /**
  * The reports of background work that makes no progress.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.service.internal.stalls;

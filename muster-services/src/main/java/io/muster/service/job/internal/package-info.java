@@ -1,7 +1,7 @@
 /**
  * Jobs, each of which is a workflow of one activity.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.service.job.internal;

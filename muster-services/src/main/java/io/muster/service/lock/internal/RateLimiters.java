@@ -177,7 +177,7 @@ final class RateLimiters {
                 throw new ServiceException(
                         ServiceCodes.NO_RATE_LIMITERS,
                         ServiceException.Reason.UNAVAILABLE,
-                        "rate limiters are not available yet, because a member is absent or runs an older release:"
+                        "rate limiters are not available yet, because a member is absent or runs an older version:"
                                 + " start or upgrade it, or remove it");
             }
         }
@@ -192,7 +192,7 @@ final class RateLimiters {
                             + " ms, and cannot add one of "
                             + demand.rate().period().toMillis() + " ms: use at most " + RateTable.PERIODS_MAX
                             + " periods for a name, and start or upgrade a member that is absent or"
-                            + " runs an older release");
+                            + " runs an older version of Muster");
         }
         return new OverloadedException("the table of " + RateTable.NAMES_MAX + " rate limiters", Driver.IDLE, null);
     }

@@ -17,7 +17,7 @@ record RowId(String batch, int position) {
 
     /**
      * Returns a new id of a batch. Ids sort by their time, which orders the transactions. The milliseconds come first,
-     * as in the ids of earlier releases.
+     * as in the stored ids that have no microseconds.
      */
     static String newBatch(long micros) {
         UUID random = UUID.randomUUID();

@@ -65,8 +65,8 @@ final class Sender {
             return new Result(
                     Verdict.REFUSED,
                     ServiceCodes.ROW_UNREADABLE
-                            + " this release cannot decode the row: retry it when all nodes run the release that"
-                            + " has written it");
+                            + " this version of Muster cannot decode the row: retry it when all nodes run the"
+                            + " version that has written it");
         } catch (MusterException e) {
             Verdict temporary = e.outcome() == Outcome.DEFINITE ? Verdict.LATER : Verdict.UNKNOWN;
             return new Result(isFinal(e) ? Verdict.REFUSED : temporary, e.getMessage());

@@ -49,7 +49,7 @@ record Backlog(
         try {
             int zone = times.lastIndexOf(' ');
             if (times.startsWith("cron ") && zone > "cron ".length()) {
-                // Read '?' as '*' in every field, as the first release of Muster did.
+                // Read '?' as '*' in every field, as the first version of Muster (command level 1) did.
                 String expression = times.substring("cron ".length(), zone).replace('?', '*');
                 return Optional.of(Schedule.cron(expression, ZoneId.of(times.substring(zone + 1))));
             }

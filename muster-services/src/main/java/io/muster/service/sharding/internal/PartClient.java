@@ -119,7 +119,7 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
                     ServiceException.Reason.UNAVAILABLE,
                     feature + " needs command level " + level + ", and " + shard.name()
                             + " reaches it only when all members have"
-                            + " run this release together: start or upgrade the others");
+                            + " run this version of Muster together: start or upgrade the others");
         }
     }
 

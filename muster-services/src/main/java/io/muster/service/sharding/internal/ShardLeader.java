@@ -96,7 +96,7 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
         return tenure.level();
     }
 
-    /** Returns whether a release without command level 4 may have led the shard at a log time. */
+    /** Returns whether a version without command level 4 may have led the shard at a log time. */
     public boolean precedesEvictionLevel(long time) {
         return tenure.shards().local(shard(), state -> state.precedesEvictionLevel(time));
     }

@@ -235,7 +235,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         return Math.max(0, rewoundTo.value() - tables.clock().lead());
     }
 
-    /** Returns whether a release without command level 4 may have led this shard at a log time. */
+    /** Returns whether a version without command level 4 may have led this shard at a log time. */
     boolean precedesEvictionLevel(long time) {
         return evictionLevelSince.value() == 0 || time + tables.clock().lead() < evictionLevelSince.value();
     }
@@ -261,7 +261,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     private Mounted<?, ?, ?> mounted(String part) {
         return Objects.requireNonNull(
-                parts.get(part), "this build lacks a part of the shard: deploy the newer release");
+                parts.get(part), "this build lacks a part of the shard: deploy the newer version of Muster");
     }
 
     private ShardReply begin(ShardCommand.Begin begin, ApplyContext entry) {

@@ -168,8 +168,8 @@ final class Shards {
 
     /**
      * Returns whether work should wait for command level 2. A recovered shard of level 1 can reuse the numbers of its
-     * letters to other shards, which then discard them as duplicates. The wait is short, because a member may run an
-     * older release.
+     * letters to other shards, which then discard them as duplicates. The wait is short, because a member may lack
+     * level 2.
      */
     boolean awaitsUpgrade(ShardId id) {
         if (peek(id, ShardState::currentLevel, Levels.RECOVERIES) >= Levels.RECOVERIES || !recovered(id)) {

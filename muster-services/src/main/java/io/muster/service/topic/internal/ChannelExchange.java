@@ -43,7 +43,7 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
     /**
      * A subscriber's answer: the last sequence number that it has accepted, and the free places in its buffer.
      *
-     * @param progress what the application has taken from that buffer; null from a Muster release that does not send it
+     * @param progress what the application has taken from that buffer; null from a Muster version that does not send it
      */
     record Credit(
             long subscriber,
@@ -63,7 +63,7 @@ record ChannelExchange(String from, long incarnation, String topic, String type,
     /**
      * The response, with a credit for each current subscriber.
      *
-     * @param ended the final credits of those subscribers in the request that have ended; null from a Muster release
+     * @param ended the final credits of those subscribers in the request that have ended; null from a Muster version
      *     that does not send them
      */
     record Credits(List<Credit> all, @Nullable List<Credit> ended) {

@@ -53,7 +53,7 @@ final class TransientHub {
         }
     }
 
-    /** The body of a request. A Muster release without streams neither sends nor reads {@code from}. */
+    /** The body of a request. A Muster version without streams neither sends nor reads {@code from}. */
     record Batch(List<Message> messages, @Nullable String from) {
         static final TypeCodec<Batch> CODEC = ServiceCodecs.of(Batch.class);
     }

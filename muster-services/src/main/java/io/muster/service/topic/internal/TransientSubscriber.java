@@ -113,7 +113,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     }
 
     /**
-     * Returns whether this subscriber accepts messages from a node. A Muster release without streams sends no node id
+     * Returns whether this subscriber accepts messages from a node. A Muster version without streams sends no node id
      * (null), and only an unrestricted subscriber accepts its messages.
      */
     private boolean wants(@Nullable String node) {

@@ -23,7 +23,10 @@ public record RecordedArguments(
         /** Returns encoded arguments as text. */
         String print(Bytes encoded);
 
-        /** Returns encoded arguments with their JSON values in the form that earlier releases have recorded. */
+        /**
+         * Returns encoded arguments with their JSON values in the form that versions up to shard level 4 may have
+         * recorded.
+         */
         Bytes withFormerJson(Bytes encoded);
     }
 

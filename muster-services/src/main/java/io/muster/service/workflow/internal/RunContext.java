@@ -237,7 +237,7 @@ final class RunContext implements WorkflowContext {
 
     /**
      * Encodes the arguments of the next call with {@code strict}. If that fails, uses {@code lenient}, but only for a
-     * call that the first release of Muster has already recorded in the journal.
+     * call that the first version of Muster (command level 1) has already recorded in the journal.
      */
     Bytes encode(String name, Supplier<Bytes> strict, Supplier<Bytes> lenient) {
         try {

@@ -55,8 +55,9 @@ public interface Steps {
     Run run();
 
     /**
-     * Returns whether the journal's entry for the next call was written by the first release of Muster. That release
-     * accepted sorted collections that lose their order when encoded, and this release refuses them as arguments.
+     * Returns whether the journal's entry for the next call was written by the first version of Muster (command level
+     * 1). That version accepted sorted collections that lose their order when encoded, and this one refuses them as
+     * arguments.
      */
     boolean recordedByFirstVersion(String name);
 
@@ -82,7 +83,8 @@ public interface Steps {
 
     /**
      * Waits for the oldest unread signal of a name, with or without a limit. A signal for which {@code mismatch} gives
-     * a reason is set aside as a step of its own, unless an earlier release has already passed it to the code.
+     * a reason is set aside as a step of its own, unless a version with only command level 1 has already passed it to
+     * the code.
      */
     Result signal(String name, @Nullable Duration limit, Function<Bytes, @Nullable String> mismatch);
 

@@ -93,7 +93,10 @@ public record StoredStart(
                 launch.generatedKey() ? GENERATED_KEY : type.keyWindow());
     }
 
-    /** Returns this start as a shard may store it: without {@code keyWindow} while older nodes would drop it. */
+    /**
+     * Returns this start as a shard may store it: without {@code keyWindow} below {@link Levels#EVICTION}, where a
+     * member may drop it.
+     */
     public StoredStart atLevel(int level) {
         return level >= Levels.EVICTION ? this : withKeyWindow(0);
     }

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The list beside members that hang or run an earlier release. */
+/** The list beside members that hang or run an earlier version. */
 class ProblemMonitorTest {
     private final SimNodes sim = SimNodes.builder(1)
             .nodes(3)

@@ -5,7 +5,7 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceState;
 import java.util.List;
 
-/** Raises a shard that an absent member holds at level 1, as an earlier release would have done. */
+/** Raises a shard that an absent member holds at level 1, as an earlier version would have done. */
 public final class ShardLevels {
     private ShardLevels() {}
 

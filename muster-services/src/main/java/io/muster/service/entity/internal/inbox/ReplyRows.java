@@ -167,7 +167,10 @@ final class ReplyRows extends Rows {
         weight = 0;
     }
 
-    /** Loads the rows and sorts the brief ones, because earlier Muster versions have written them in another order. */
+    /**
+     * Loads the rows and sorts the brief ones, because versions before shard level 5 may have written them in another
+     * order.
+     */
     @Override
     protected void load(Unpacker in) {
         List<Row> rows = new ArrayList<>();

@@ -178,7 +178,7 @@ public final class StoredScheduleClient implements StoredSchedules {
         ScheduleState.Row old = client.read(shard, Consistency.LOCAL, FIND, name);
         long growth = ScheduleState.weight(name, target) - (old == null ? 0 : old.bytes());
         // Checks for room only for a new schedule or a large growth, so a full shard accepts a small update. Skips the
-        // check if the leader has an older Muster version, which does not report the schedule's size.
+        // check if the leader runs a version of Muster that does not report the schedule's size.
         if (old == null || (old.bytes() > 0 && growth > CORRECTION_BYTES)) {
             client.checkRoom(shard, growth);
         }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * Finds out whether workflow code expects the exception of an activity or an {@link ActivityFailedException}.
  *
  * <p>One call can throw only one exception, and code may catch either. The compiler demands a clause for a declared
- * exception, and programs written for the first release of Muster catch {@code ActivityFailedException}. The catch
- * clauses on the stack therefore decide.
+ * exception, and programs written for the first version of Muster (command level 1) catch
+ * {@code ActivityFailedException}. The catch clauses on the stack therefore decide.
  */
 public final class CatchClauses {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);

@@ -1,7 +1,7 @@
 /**
  * Reads class files to learn what workflow code receives and catches.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.service.workflow.internal.bytecode;

@@ -72,7 +72,7 @@
  * <p>An attempt, its timeout and its termination compete for one atomic flag in {@code ActivityRun}, so that at most
  * one of them records an outcome.
  *
- * <p>This package is internal: it may change in any release.
+ * <p>This package is internal: it may change in any version.
  */
 @NullMarked
 package io.muster.service.workflow.internal.journal;

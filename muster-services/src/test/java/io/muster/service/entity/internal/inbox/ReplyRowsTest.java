@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Compares the rows with the plain table in which earlier releases keep the replies. */
+/** Compares the rows with the plain table in which earlier versions keep the replies. */
 class ReplyRowsTest {
     private static final int BRIEF_MAX = 20;
 

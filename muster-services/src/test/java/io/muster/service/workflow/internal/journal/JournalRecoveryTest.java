@@ -22,7 +22,7 @@ import io.muster.service.workflow.internal.journal.state.Slot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Parents and children, after a recovery has rewound one; and journals that an older release has overfilled. */
+/** Parents and children, after a recovery has rewound one; and journals that an older version has overfilled. */
 class JournalRecoveryTest {
     private static final ShardId SHARD = new ShardId(ShardId.DEFAULT_GROUP, 0);
     private static final RunKey PARENT = new RunKey("parent", "p");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Replays of arguments that are stored as JSON, which earlier releases have recorded with sorted members. */
+/** Replays of arguments that are stored as JSON, which earlier versions have recorded with sorted members. */
 @SuppressWarnings("NonApiType") // A declared LinkedHashMap promises an order.
 @Tag("slow")
 class JsonArgumentsTest extends JournalFixture {
@@ -73,7 +73,7 @@ class JsonArgumentsTest extends JournalFixture {
             registry.register(Publish.class, WorkflowOptions.named("publish"), () -> new Publish(board, () -> names));
         };
         workflows = open();
-        // These sorted members have the bytes that an earlier release has recorded for every order.
+        // These sorted members have the bytes that an earlier version has recorded for every order.
         workflows.start(Publish.class, "k", size);
         pass(Duration.ofSeconds(2));
         names = List.of(first, "a");

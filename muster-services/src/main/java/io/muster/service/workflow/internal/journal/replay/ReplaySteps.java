@@ -35,7 +35,7 @@ public abstract class ReplaySteps implements Steps {
 
     /** Begins the reason of an execution that stays parked although it was cancelled. */
     public static final String CANCELLATION_REFUSED =
-            "it is not cancelled, because an earlier release of Muster may have begun a compensation,"
+            "it is not cancelled, because an earlier version of Muster may have begun a compensation,"
                     + " which would run again under another key. Deploy code that matches the journal and"
                     + " resume it, or check its effects and terminate it. It is parked because ";
 
@@ -476,7 +476,7 @@ public abstract class ReplaySteps implements Steps {
                 && mayHaveUnrecordedCompensations();
     }
 
-    /** Returns whether an earlier release may have begun compensations without recording that. */
+    /** Returns whether a leader below {@code Levels.EVICTION} may have begun compensations without recording that. */
     private boolean mayHaveUnrecordedCompensations() {
         // Command level 1 does not mark compensations, so any activity that the code has not reached may be one.
         if (IntStream.range(matched, length())

@@ -45,7 +45,10 @@ public record Origin(
             this(version, retention, input, 0);
         }
 
-        /** Returns this as a shard may store it: without {@code keyWindow} while older nodes would drop it. */
+        /**
+         * Returns this as a shard may store it: without {@code keyWindow} below {@link Levels#EVICTION}, where a member
+         * may drop it.
+         */
         Spec atLevel(int level) {
             return level >= Levels.EVICTION ? this : new Spec(version, retention, input);
         }
