@@ -8,6 +8,9 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URL;
+import java.security.CodeSigner;
+import java.security.CodeSource;
+import java.security.ProtectionDomain;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,15 +85,31 @@ final class MutantLoader extends ClassLoader {
         if (bytes == null) {
             bytes = healthy(name);
         }
-        return defineClass(name, bytes, 0, bytes.length);
+        return defineClass(name, bytes, 0, bytes.length, domain(name));
+    }
+
+    /** Returns a domain with the jar or directory of the original class, in which the codec looks for subtypes. */
+    private ProtectionDomain domain(String name) {
+        URL file = classFile(name);
+        if (file == null) {
+            return null;
+        }
+        String url = file.toString();
+        String root =
+                url.substring(0, url.length() - (name + ".class").length()).replaceAll("^jar:|!/$", "");
+        try {
+            return new ProtectionDomain(new CodeSource(URI.create(root).toURL(), (CodeSigner[]) null), null);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private URL classFile(String name) {
+        return getResource(name.replace('.', '/') + ".class");
     }
 
     private byte[] healthy(String name) throws ClassNotFoundException {
-        String file = name.replace('.', '/') + ".class";
-        URL url = getParent().getResource(file);
-        if (url == null) {
-            url = more.getResource(file);
-        }
+        URL url = classFile(name);
         if (url == null) {
             throw new ClassNotFoundException(name);
         }
