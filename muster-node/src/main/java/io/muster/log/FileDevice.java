@@ -34,12 +34,8 @@ import java.util.regex.Pattern;
  */
 public final class FileDevice implements LogDevice {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
-
+    /** The zeros written to a new file between fsyncs. A larger backlog would delay the log's own fsyncs. */
     private static final int FILL = 1 << 20;
-    /**
-     * The number of zero bytes written to a new file between fsyncs. A larger backlog would delay the log's own fsyncs.
-     */
-    static final int FILL_SYNC = 4 * FILL;
     /**
      * The zeros that fill new files. The buffer is shared so that creating a segment cannot run out of direct memory.
      */
@@ -408,7 +404,7 @@ public final class FileDevice implements LogDevice {
             for (long at = 0; at < size; at += zeros.limit()) {
                 zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
                 write(at, zeros);
-                if (at % FILL_SYNC == FILL_SYNC - FILL) {
+                if (at + FILL < size) {
                     force();
                 }
             }

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
  */
 final class SegmentFiles {
     static final String DIRECTORY = "log";
+    /** The zeros written to a recycled segment between fsyncs. A sync of the log may wait behind that many. */
+    static final int FILL = 512 << 10;
 
-    private static final int FILL = 1 << 20;
     private static final Pattern SEGMENT = Pattern.compile(DIRECTORY + "/[0-9a-f]{16}\\.seg");
     private static final Pattern TEMP = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16})?\\.tmp");
 
@@ -91,8 +92,7 @@ final class SegmentFiles {
                 for (int at = 0; at < header.bytes(); at += zeros.limit()) {
                     zeros.clear().limit(Math.min(zeros.capacity(), header.bytes() - at));
                     file.write(at, zeros);
-                    // A sync of the log would otherwise wait behind a whole segment of zeros.
-                    if ((at + FILL) % FileDevice.FILL_SYNC == 0 && at + FILL < header.bytes()) {
+                    if (at + FILL < header.bytes()) {
                         file.force();
                     }
                 }

@@ -18,7 +18,7 @@ class SegmentFilesTest {
         LogIdentity identity = IdentityFile.openOrCreate(device, Logs.OWNER, 512, random, Logs.CLOCK)
                 .identity();
         SegmentFiles files = new SegmentFiles(device, identity, random, Logs.CLOCK);
-        SegmentHeader first = files.newHeader(1, 2 * FileDevice.FILL_SYNC);
+        SegmentHeader first = files.newHeader(1, 2 * SegmentFiles.FILL);
         SegmentHeader second = files.newHeader(2, first.bytes());
         files.retire(files.publish(first, files.createTemp(first)), second);
         List<CrashDevice.Op> seen = new ArrayList<>();
