@@ -15,6 +15,7 @@ import java.nio.ByteOrder;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -473,12 +474,13 @@ public final class Envelope {
             throw new MalformedEnvelopeException(
                     "key of " + length + " bytes, window " + window + " ms, at most " + max + " keys");
         }
-        ByteBuffer text = in.slice(in.position(), length);
-        in.position(in.position() + length);
-        try {
-            return new Key(StandardCharsets.UTF_8.newDecoder().decode(text).toString(), window, max);
-        } catch (CharacterCodingException e) {
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        // The constructor is much faster than a decoder, but replaces what is malformed.
+        if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
             throw new MalformedEnvelopeException("its key is not valid UTF-8");
         }
+        return new Key(text, window, max);
     }
 }

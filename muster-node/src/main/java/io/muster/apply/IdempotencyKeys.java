@@ -29,6 +29,7 @@ public final class IdempotencyKeys {
     private long weight;
     private long evicted;
 
+    private @Nullable MessageDigest sha256;
     /**
      * The size of a table.
      *
@@ -84,9 +85,10 @@ public final class IdempotencyKeys {
      * Returns the first 16 bytes of a command's SHA-256 hash. The hash reveals when an idempotency key is reused for a
      * different command.
      */
-    static byte[] hash(byte[] command) {
+    byte[] hash(byte[] command) {
         try {
-            return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(command), 16);
+            sha256 = sha256 == null ? MessageDigest.getInstance("SHA-256") : sha256;
+            return Arrays.copyOf(sha256.digest(command), 16);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("this Java runtime lacks the mandatory SHA-256 algorithm", e);
         }

@@ -162,10 +162,13 @@ final class KeyPages {
     /** Returns a key's tag: 31 bits of its hash in the upper half, plus the sign bit so that a slot is never 0. */
     private long tag(String key) {
         long hash = Fingerprint.mix(seed);
+        long word = 0;
         for (int i = 0; i < key.length(); i++) {
-            hash = Fingerprint.then(hash, key.charAt(i));
+            word = word << Character.SIZE | key.charAt(i);
+            // Mixing is the cost, so it takes four characters at a time.
+            hash = i % 4 == 3 ? Fingerprint.then(hash, word) : hash;
         }
-        return (hash & ~PAGE_MASK) | Long.MIN_VALUE;
+        return (Fingerprint.then(hash + key.length(), word) & ~PAGE_MASK) | Long.MIN_VALUE;
     }
 
     private int home(long value) {

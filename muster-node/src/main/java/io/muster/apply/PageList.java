@@ -48,6 +48,10 @@ final class PageList {
     private long bytes;
     private @Nullable Deflater deflater;
 
+    // The first page is read for its expiry, and again to remove a row. These fields spare the second inflation.
+    private @Nullable Page oldest;
+    private byte[] oldestContent = new byte[0];
+
     PageList(Executor background) {
         this.background = background;
     }
@@ -81,7 +85,17 @@ final class PageList {
     /** Returns the content of a page, which the caller must not modify. */
     byte[] get(long number) {
         Page page = pages.get((int) (number - base));
-        return page == null ? new byte[0] : page.content();
+        if (page == null) {
+            return new byte[0];
+        }
+        if (number != first()) {
+            return page.content();
+        }
+        if (!page.equals(oldest)) {
+            oldestContent = page.content();
+            oldest = page;
+        }
+        return oldestContent;
     }
 
     /** Adds bytes to the last page or to a new one, and returns its number. */

@@ -388,9 +388,8 @@ public final class ReplicatedState {
         }
         // From here on it is certain that this command was never applied under its id.
         Envelope.Key key = command.key();
-        byte[] hash = key == null
-                ? NO_HASH
-                : IdempotencyKeys.hash(command.bulk() ? command.bytes() : handler.identity(command.bytes()));
+        byte[] hash =
+                key == null ? NO_HASH : keys.hash(command.bulk() ? command.bytes() : handler.identity(command.bytes()));
         Stored byKey = key == null ? null : keys.answer(key.value(), hash, entry.index(), logMillis);
         if (byKey != null) {
             sessions.keep(session, sequence, byKey);

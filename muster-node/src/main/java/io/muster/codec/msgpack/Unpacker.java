@@ -201,7 +201,9 @@ public final class Unpacker {
 
     /** If the unread input starts with the given bytes, consumes them and returns true. Otherwise, returns false. */
     public boolean skips(byte[] packed) {
-        if (has(packed.length) && Arrays.equals(bytes, at, at + packed.length, packed, 0, packed.length)) {
+        if (has(packed.length)
+                && bytes[at] == packed[0]
+                && Arrays.equals(bytes, at, at + packed.length, packed, 0, packed.length)) {
             at += packed.length;
             return true;
         }
