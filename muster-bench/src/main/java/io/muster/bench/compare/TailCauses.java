@@ -64,7 +64,9 @@ final class TailCauses {
                 case "jdk.Compilation" -> mark(Cause.COMPILER, event.getStartTime(), end);
                 case "jdk.FileForce" ->
                     mark(isSnapshotThread(event.getThread()) ? Cause.SNAPSHOT : Cause.SYNC, event.getStartTime(), end);
-                default -> mark(sampled(event), end.minus(TailRecording.SAMPLE), end.plus(TailRecording.SAMPLE));
+                case "jdk.ExecutionSample" ->
+                    mark(sampled(event), end.minus(TailRecording.SAMPLE), end.plus(TailRecording.SAMPLE));
+                default -> {}
             }
         }
     }
