@@ -82,9 +82,9 @@ final class SegmentFiles {
 
     /**
      * Zeroes and returns the obsolete segment file that {@link #retire} set aside, as the temporary file of a new
-     * segment. Unlike {@link #createTemp}, this needs no additional disk space.
+     * segment. Unlike {@link #createTemp}, this needs no additional disk space. {@code pause} runs after each step.
      */
-    LogDevice.File reuseTemp(SegmentHeader header) {
+    LogDevice.File reuseTemp(SegmentHeader header, Runnable pause) {
         return temp(header, temp -> {
             LogDevice.File file = device.open(temp);
             try {
@@ -94,6 +94,7 @@ final class SegmentFiles {
                     file.write(at, zeros);
                     if (at + FILL < header.bytes()) {
                         file.force();
+                        pause.run();
                     }
                 }
                 return file;

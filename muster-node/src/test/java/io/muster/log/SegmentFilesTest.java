@@ -23,7 +23,9 @@ class SegmentFilesTest {
         files.retire(files.publish(first, files.createTemp(first)), second);
         List<CrashDevice.Op> seen = new ArrayList<>();
         device.failWith((op, name) -> seen.add(op));
-        files.reuseTemp(second).close();
+        List<CrashDevice.Op> beforePauses = new ArrayList<>();
+        files.reuseTemp(second, () -> beforePauses.add(seen.getLast())).close();
+        assertEquals(List.of(CrashDevice.Op.FORCE), beforePauses);
         assertEquals(1, Collections.frequency(seen, CrashDevice.Op.FORCE));
     }
 }
