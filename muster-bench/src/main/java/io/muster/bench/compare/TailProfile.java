@@ -14,7 +14,7 @@ import java.util.Locale;
  * loads (both separated by commas).
  */
 public final class TailProfile {
-    private static final Duration RECOMPILE = Duration.ofSeconds(15);
+    private static final Duration RECOMPILE = Duration.ofSeconds(5);
 
     private TailProfile() {}
 
@@ -29,12 +29,16 @@ public final class TailProfile {
         Options options = new Options(List.of(args));
         Duration least = Duration.ofSeconds(options.number(1, 30));
         int rate = options.number(2, 10_000);
-        List<Entrant> entrants = options.names(3, Entrant.FOR_REQUESTS, "bean");
-        Turns turns = new Turns(options.directory("tail"));
+        List<Entrant> entrants = options.names(
+                3,
+                Entrant.FOR_REQUESTS,
+                "bean"); // The first recording of a process discards all compiled code, so one starts before the
+                         // warm-up.
+        Turns turns = new Turns(options.directory("tail"), "-XX:StartFlightRecording:settings=none");
         turns.run(1, entrants, options.names(4, List.of(Load.values()), "writes"), turn -> {
             TailCauses causes = new TailCauses(Instant.now());
             turn.cluster().startRecordings();
-            // The start of a recording discards compiled code.
+            // Enabling the events discards some compiled code.
             turn.cluster().arrivals(rate, turn.load().readsPerWrite, RECOMPILE, Duration.ZERO, OpenLoop.EarlyEnd.NEVER);
             Arrivals seen =
                     turns.sample(turn, rate, least, OpenLoop.EarlyEnd.NEVER).seen();

@@ -26,14 +26,17 @@ final class Turns {
     private final Path samples;
     private final Delays delays;
 
+    private final List<String> flags;
     /** A system with one load in one round. */
     record Turn(int round, Entrant entrant, Load load, ProcessCluster cluster) {}
 
     interface Action {
         void run(Turn turn) throws IOException, InterruptedException;
     }
+    /** Creates the turns, whose nodes get further JVM {@code flags}. */
 
-    Turns(Path directory) throws IOException {
+    Turns(Path directory, String... flags) throws IOException {
+        this.flags = List.of(flags);
         this.directory = directory;
         this.delays = new Delays(directory);
         this.samples = directory.resolve("samples-" + Instant.now().getEpochSecond() + ".csv");
@@ -102,7 +105,7 @@ final class Turns {
         String name = (entrant + "-" + workload + "-" + round).toLowerCase(Locale.ROOT);
         ProcessCluster cluster = new ProcessCluster(directory.resolve(name), delays.environment());
         clusters.put(entrant, cluster);
-        cluster.startForRequests(entrant, workload);
+        cluster.startForRequests(entrant, workload, flags);
         return cluster;
     }
 
