@@ -65,42 +65,42 @@
     <!-- Libraries. Why each one is here: src/site/markdown/decisions/0002-dependencies.md -->
     <jspecify.version>1.0.1</jspecify.version>
     <msgpack.version>0.9.12</msgpack.version>
-    <jackson.version>2.22.3</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <yasson.version>3.0.4</yasson.version>
     <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
     <temporal.version>1.38.0</temporal.version>
-    <gson.version>2.11.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <cdi-api.version>4.0.1</cdi-api.version>
     <transaction-api.version>2.0.1</transaction-api.version>
     <ws-rs-api.version>3.1.0</ws-rs-api.version>
     <microprofile-config.version>3.1</microprofile-config.version>
     <microprofile-health.version>4.0.1</microprofile-health.version>
     <microprofile-metrics.version>5.1.2</microprofile-metrics.version>
-    <opentelemetry.version>1.62.0</opentelemetry.version>
-    <micrometer.version>1.15.2</micrometer.version>
-    <mutiny.version>3.0.1</mutiny.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <micrometer.version>1.18.0</micrometer.version>
+    <mutiny.version>3.3.0</mutiny.version>
     <helidon.version>4.3.0</helidon.version>
     <quarkus.version>3.33.2</quarkus.version>
 
     <!-- Libraries of the tests. -->
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
-    <slf4j-nop.version>2.0.17</slf4j-nop.version>
+    <slf4j-nop.version>2.0.20</slf4j-nop.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <guava.version>33.4.8-jre</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
     <jazzer.version>0.30.0</jazzer.version>
     <weld.version>5.1.2.Final</weld.version>
     <weld-junit5.version>5.0.3.Final</weld-junit5.version>
-    <smallrye-config.version>3.17.2</smallrye-config.version>
+    <smallrye-config.version>3.18.1</smallrye-config.version>
     <smallrye-health.version>4.3.0</smallrye-health.version>
 
     <!-- Linters and formatter. -->
-    <checkstyle.version>12.3.1</checkstyle.version>
-    <errorprone.version>2.48.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <checkstyle.version>14.4.0</checkstyle.version>
+    <errorprone.version>2.53.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir-java-format.version>2.83.0</palantir-java-format.version>
 
     <!-- Plugins: all pinned, because Maven 3.8 falls back to its own 2.x defaults. -->
@@ -109,19 +109,19 @@
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <cyclonedx-plugin.version>2.9.3</cyclonedx-plugin.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
-    <deploy-plugin.version>3.1.4</deploy-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
+    <deploy-plugin.version>3.2.0</deploy-plugin.version>
     <!-- 3.7.0 warns about the rule evaluateBeanshell. -->
     <enforcer-plugin.version>3.6.3</enforcer-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
     <jacoco-plugin.version>0.8.16</jacoco-plugin.version>
-    <jar-plugin.version>3.5.0</jar-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
-    <resources-plugin.version>3.4.0</resources-plugin.version>
-    <shade-plugin.version>3.6.1</shade-plugin.version>
-    <site-plugin.version>3.21.0</site-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
+    <shade-plugin.version>3.6.2</shade-plugin.version>
+    <site-plugin.version>3.22.0</site-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
-    <spotless-plugin.version>3.0.0</spotless-plugin.version>
+    <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
   </properties>
@@ -479,7 +479,6 @@
           -Xep:MissingRefasterAnnotation:OFF -Xep:MissingSuperCall:OFF -Xep:NoCanIgnoreReturnValueOnClasses:OFF
           -Xep:NonFinalCompileTimeConstant:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:RequiredModifiers:OFF
           -Xep:RestrictedApi:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF
-          -Xep:WithSignatureDiscouraged:OFF
           <!-- Other libraries -->
           -Xep:ICCProfileGetInstance:OFF -Xep:LiteByteStringUtf8:OFF -Xep:LiteEnumValueOf:OFF -Xep:LiteProtoToString:OFF
           -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SwigMemoryLeak:OFF

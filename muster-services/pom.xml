@@ -18,10 +18,10 @@
     <module.name>io.muster.service</module.name>
     <test.jvms>2</test.jvms>
     <!-- The version in Quarkus 3.33. -->
-    <agroal.version>3.0.1</agroal.version>
-    <hikari.version>5.1.0</hikari.version>
-    <mariadb.version>3.5.6</mariadb.version>
-    <mysql.version>9.4.0</mysql.version>
+    <agroal.version>3.2.1</agroal.version>
+    <hikari.version>7.1.0</hikari.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <mysql.version>26.10.0</mysql.version>
   </properties>
 
   <dependencies>

@@ -46,7 +46,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The libraries of the SDK ask for several versions of these two. These are the newest among them. -->
+    <!-- The libraries of the SDK ask for several versions of these two. Naming one makes them converge. -->
     <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>

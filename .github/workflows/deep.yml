@@ -14,7 +14,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - id: list
@@ -33,12 +33,12 @@ jobs:
         exclude:
           - shard: external
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # Some tests build earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           # The last one becomes JAVA_HOME. Some application servers need 21.
@@ -53,7 +53,7 @@ jobs:
       - if: matrix.shard == 'runtimes'
         run: .ci/lint -Pruntimes,bench
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: reports-${{ matrix.shard }}
           path: target/deep
