@@ -304,6 +304,7 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
             return new Cell(part, last);
         }
 
+        @SuppressWarnings("ReferenceEquality") // a change replaces the parts
         private void check() {
             if (walked != parts) {
                 throw new ConcurrentModificationException("the map was cleared meanwhile");

@@ -75,6 +75,7 @@ final class CommandRunner {
      * constructors of the application.
      */
     @Nullable
+    @SuppressWarnings("ReferenceEquality") // the array that was checked
     String unknownPart(ApplicationCode code, byte[] command) {
         running = command;
         checking = true;

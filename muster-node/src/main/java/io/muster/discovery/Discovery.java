@@ -28,7 +28,7 @@ public final class Discovery {
     public static final int ADDRESSES_MAX = 256;
 
     private static final Comparator<PeerAddress> ORDER =
-            Comparator.comparing(PeerAddress::host).thenComparing(PeerAddress::port);
+            Comparator.comparing(PeerAddress::host).thenComparingInt(PeerAddress::port);
 
     private final String name;
     private final Lookup.Query<PeerAddress> query;

@@ -267,6 +267,7 @@ public final class NodeAssembly {
      * Decides whether this node may automatically replace its damaged data with a copy from its peers. Returns the data
      * directory to repair, or null if an operator must handle the damage.
      */
+    @SuppressWarnings("ReferenceEquality") // Storage.STANDARD is a singleton
     private @Nullable OfflineDataDirectory repairable(StorageException damage) {
         Path directory = config.storage().dataDirectory();
         boolean alone = !config.peers().discovered()

@@ -46,8 +46,8 @@ class OldResultsTest {
     static final class Ranking implements StateMachine<Boolean, SortedSet<String>> {
         @Override
         public SortedSet<String> apply(Boolean reversed, ApplyContext context) {
-            SortedSet<String> all =
-                    new TreeSet<>(reversed ? Comparator.<String>reverseOrder() : Comparator.comparing(String::length));
+            SortedSet<String> all = new TreeSet<>(
+                    reversed ? Comparator.<String>reverseOrder() : Comparator.comparingInt(String::length));
             all.addAll(List.of("aa", "b"));
             return all;
         }

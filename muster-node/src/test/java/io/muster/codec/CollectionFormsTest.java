@@ -40,7 +40,7 @@ class CollectionFormsTest {
 
     /** A class whose constructor creates a map with a custom comparator. */
     static final class Ranking {
-        private final SortedMap<String, Integer> ranks = new TreeMap<>(Comparator.comparing(String::length));
+        private final SortedMap<String, Integer> ranks = new TreeMap<>(Comparator.comparingInt(String::length));
         private Map<String, Integer> plain = new TreeMap<>();
     }
 
@@ -137,7 +137,7 @@ class CollectionFormsTest {
         Ranking copy = copy(live).rankings.get(0);
         assertTrue(copy.ranks.containsKey("bb"), "compared by length");
         assertEquals(HashMap.class, copy.plain.getClass());
-        state.maps.put("own", new TreeMap<>(Comparator.comparing(String::length)));
+        state.maps.put("own", new TreeMap<>(Comparator.comparingInt(String::length)));
         NotEncodableException e = assertThrows(NotEncodableException.class, () -> bytes(live));
         assertEquals("a TreeMap with a custom comparator, which cannot be restored", e.reason());
         assertEquals("State.maps", e.path());

@@ -69,7 +69,7 @@ class LiveStateTest {
         private final Map<String, Integer> levels = new TreeMap<>(Comparator.reverseOrder());
         private final Map<String, Integer> recent = new Recent();
         private final Map<String, Day> days = Collections.synchronizedMap(new HashMap<>());
-        private final Queue<Integer> queue = new PriorityQueue<>(Comparator.comparing(i -> i % 3));
+        private final Queue<Integer> queue = new PriorityQueue<>(Comparator.comparingInt(i -> i % 3));
         private final List<String> constant = List.of("a", "b");
         private final Day today = new Day();
         private final int[] slots = new int[3];

@@ -40,7 +40,7 @@ class SortOrdersTest {
     record Line(Queue<Integer> values) {}
 
     static final class Ranking {
-        private SortedMap<String, Integer> byLength = new TreeMap<>(Comparator.comparing(String::length));
+        private SortedMap<String, Integer> byLength = new TreeMap<>(Comparator.comparingInt(String::length));
     }
 
     static final class State {
@@ -125,7 +125,7 @@ class SortOrdersTest {
                         .copy(new Headers(letters(String.CASE_INSENSITIVE_ORDER)))
                         .values()
                         .get("a"));
-        Ranks own = new Ranks(letters(Comparator.comparing(String::hashCode)));
+        Ranks own = new Ranks(letters(Comparator.comparingInt(String::hashCode)));
         assertThrows(NotEncodableException.class, () -> codec(Ranks.class).copy(own));
     }
 

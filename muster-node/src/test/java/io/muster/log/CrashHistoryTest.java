@@ -205,24 +205,16 @@ final class CrashHistoryTest {
             long last = state.last();
             long committed = Math.max(state.hardState().commit(), state.base().index());
             sequence++;
-            switch (random.nextInt(10)) {
-                case 0 -> {
-                    term++;
-                    return new Write.SaveHardState(group, sequence, new HardState(term, random.nextInt(9), last));
-                }
-                case 1, 2 -> {
-                    return new Write.TruncateSuffix(group, sequence, committed + 1 + random.nextInt(3), term);
-                }
-                case 3 -> {
-                    return new Write.CompactPrefix(group, sequence, base(state, committed));
-                }
+            return switch (random.nextInt(10)) {
+                case 0 -> new Write.SaveHardState(group, sequence, new HardState(++term, random.nextInt(9), last));
+                case 1, 2 -> new Write.TruncateSuffix(group, sequence, committed + 1 + random.nextInt(3), term);
+                case 3 -> new Write.CompactPrefix(group, sequence, base(state, committed));
                 default -> {
                     int count = random.nextInt(20) == 0 ? 30 : 1 + random.nextInt(3);
                     int bytes = random.nextInt(8) == 0 ? 3000 : random.nextInt(600);
-                    List<Entry> entries = Logs.entries(last + 1, last + count, term, bytes);
-                    return new Write.Append(group, sequence, entries);
+                    yield new Write.Append(group, sequence, Logs.entries(last + 1, last + count, term, bytes));
                 }
-            }
+            };
         }
 
         /** Chooses a compaction point: usually the committed entry, and sometimes one that the log lacks. */

@@ -111,7 +111,7 @@ class TypedQueryTest {
             if (text.isEmpty()) {
                 throw new IOException("no text");
             }
-            return new TreeSet<>(Comparator.comparing(String::length));
+            return new TreeSet<>(Comparator.comparingInt(String::length));
         }
     }
 

@@ -116,7 +116,7 @@ class TemporalOperationsTest {
                 Service.WORKFLOWS);
         ActivityContext context = services.workflowRegistry().activityContext();
         Depot code = new Depot() {
-            /** Each attempt loads one row. */
+            // Each attempt loads one row.
             @Override
             public int load(Parcel parcel) throws IOException {
                 int rows = context.checkpoint(Integer.class).orElse(0) + 1;

@@ -290,7 +290,7 @@ final class FlowBeans {
 
         public List<String> sortedCopy() {
             List<String> copy = new ArrayList<>(names);
-            copy.sort(Comparator.comparing(String::length));
+            copy.sort(Comparator.comparingInt(String::length));
             Collections.reverse(copy);
             copy.subList(0, 1).clear();
             fill(copy);

@@ -237,7 +237,7 @@ class EverydayValuesTest {
     }
 
     static final class Ranking {
-        final Set<String> names = new TreeSet<>(Comparator.comparing(String::length));
+        final Set<String> names = new TreeSet<>(Comparator.comparingInt(String::length));
 
         Ranking(String first) {
             names.add(first);

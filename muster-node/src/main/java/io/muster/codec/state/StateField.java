@@ -110,6 +110,7 @@ public final class StateField {
      * @param initial the value that the constructor gave the field
      * @param note the note of the value, which has decided whether that object is kept, or null
      */
+    @SuppressWarnings("ReferenceEquality") // identity is what a restore must keep
     void read(Unpacker in, Object instance, @Nullable Object initial, @Nullable Note note) {
         Object value = codec.refill(in, initial);
         boolean moved = isFinal()

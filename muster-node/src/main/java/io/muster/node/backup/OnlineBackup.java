@@ -154,7 +154,7 @@ public final class OnlineBackup {
         if (group.state().standing().isStandby()) {
             String replica = parts.releases()
                     .commands(group.handle().name(), call.remaining())
-                    .replica();
+                    .snapshotSource();
             return remote.on(replica, call, attempt, group, outdated);
         }
         return group.handle().isLocal()

@@ -36,11 +36,11 @@ public final class ReleaseCommands {
         this.deadline = group.now() + timeout.toNanos();
     }
 
-    /** Returns the id of a reachable replica, from which this standby can borrow a snapshot. */
-    public String replica() {
+    /** Returns the id of a reachable node that runs the active release, from which this standby can borrow a snapshot. */
+    public String snapshotSource() {
         await("no node of the active release could be reached", () -> {}, () -> !group.readers()
                 .isEmpty());
-        return group.readers().stream().findFirst().orElseGet(this::replica);
+        return group.readers().stream().findFirst().orElseGet(this::snapshotSource);
     }
 
     /** Waits until this standby stores a snapshot that covers all commands that it has seen committed. */

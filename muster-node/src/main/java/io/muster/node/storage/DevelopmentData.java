@@ -24,6 +24,7 @@ public final class DevelopmentData {
     /**
      * Returns whether a node may discard its data: it uses the development preset, and no other node shares the data.
      */
+    @SuppressWarnings("ReferenceEquality") // Storage.STANDARD is a singleton
     public static boolean isExpendable(MusterConfig config, Storage storage) {
         Path directory = config.storage().dataDirectory();
         return config.preset() == Preset.DEVELOPMENT

@@ -121,6 +121,7 @@ public record NodeStorage(
      * Opens the data directory of a node. {@code placed} holds the ids of the shards that are replicated on selected
      * nodes only.
      */
+    @SuppressWarnings("ReferenceEquality") // Storage.STANDARD is a singleton
     public static NodeStorage open(
             MusterConfig config,
             Origin origin,
@@ -459,6 +460,7 @@ public record NodeStorage(
         return found.with(newest);
     }
 
+    @SuppressWarnings("ReferenceEquality") // an exception cannot suppress itself
     private static MusterException translated(RuntimeException e) {
         MusterException failure =
                 switch (e) {

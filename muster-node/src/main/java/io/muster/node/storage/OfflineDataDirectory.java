@@ -293,6 +293,7 @@ public final class OfflineDataDirectory implements DataDirectory {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Storage.STANDARD is a singleton
     private Repair repair(List<Finding> findings, boolean others) {
         for (Finding finding : findings) {
             if (finding.meaning() == Meaning.BLOCKED) {

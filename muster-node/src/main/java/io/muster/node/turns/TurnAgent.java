@@ -153,9 +153,9 @@ public final class TurnAgent {
     private void transfer(List<Peer> others, long due) {
         Optional<Peer> successor = others.stream()
                 .filter(peer -> mayLead(peer) && peer.applied() >= due)
-                .max(Comparator.comparing((Peer peer) -> registry().eagerness(peer.key()))
-                        .thenComparing(Peer::ticket)
-                        .thenComparing(Peer::applied));
+                .max(Comparator.comparingInt((Peer peer) -> registry().eagerness(peer.key()))
+                        .thenComparingLong(Peer::ticket)
+                        .thenComparingLong(Peer::applied));
         if (group.status().successor() == 0) {
             successor.ifPresent(peer -> access.onLoop(() -> group.transferTo(peer.key())));
         }

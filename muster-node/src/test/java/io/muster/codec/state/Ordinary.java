@@ -118,10 +118,10 @@ final class Ordinary {
     final List<Integer> constant = List.of(7);
     final Set<Integer> hashed = new HashSet<>();
     final Set<Integer> concurrent = ConcurrentHashMap.newKeySet();
-    final Queue<Integer> heap = new PriorityQueue<>(Comparator.comparing(i -> i % 3));
+    final Queue<Integer> heap = new PriorityQueue<>(Comparator.comparingInt(i -> i % 3));
     final Map<Integer, Integer> recent = new Recent();
     final Map<Integer, Integer> accessed = new LinkedHashMap<>(16, 0.75f, true);
-    final Map<Integer, Integer> sorted = new TreeMap<>(Comparator.comparing(i -> i % 7));
+    final Map<Integer, Integer> sorted = new TreeMap<>(Comparator.comparingInt(i -> i % 7));
     final Map<Integer, Integer> guarded = Collections.synchronizedMap(new HashMap<>());
     final Map<Integer, Integer> legacy = new Hashtable<>();
     final Set<Integer> sortedKeys = sorted.keySet();

@@ -100,7 +100,7 @@ class StateNotesTest {
 
         final Set<List<Integer>> keys = new HashSet<>();
         Collection<Integer> numbers = new ArrayList<>();
-        Set<Integer> sorted = new TreeSet<>(Comparator.comparing(i -> i % 3));
+        Set<Integer> sorted = new TreeSet<>(Comparator.comparingInt(i -> i % 3));
         Date date = new Date(0);
         User user = new User();
         Map.Entry<Integer, Integer> entry = Map.entry(0, 0);
@@ -229,11 +229,11 @@ class StateNotesTest {
                 report(
                         "numbers",
                         "custom comparator",
-                        odd -> odd.numbers = new TreeSet<>(Comparator.comparing(i -> -i))),
+                        odd -> odd.numbers = new TreeSet<>(Comparator.comparingInt(i -> -i))),
                 report(
                         "sorted",
                         "gets the comparator",
-                        odd -> odd.sorted = new TreeSet<>(Comparator.comparing(i -> -i))),
+                        odd -> odd.sorted = new TreeSet<>(Comparator.comparingInt(i -> -i))),
                 report("prices", "is changed by a constructor", odd -> odd.prices.add(new Price(1))),
                 report("team", "the restore would fail", odd -> odd.team.names().clear()),
                 report("name", "becomes empty", odd -> odd.name = null),

@@ -147,6 +147,7 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler 
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the array that was encoded
     public @Nullable String fault(byte[] command) {
         if (command == justEncoded) {
             justEncoded = null;

@@ -86,7 +86,7 @@ abstract class CollectionContract {
         for (int step = 0; step < 200; step++) {
             int index = random.nextInt(model.size());
             switch (random.nextInt(6)) {
-                case 0 -> assertEquals(model.remove(index), list.remove(index));
+                case 0 -> assertEquals(model.remove(/* index */ index), list.remove(/* index */ index));
                 case 1 ->
                     assertEquals(model.addAll(index, List.of(step, -step)), list.addAll(index, List.of(step, -step)));
                 case 2 -> assertEquals(model.set(index, step), list.set(index, step));

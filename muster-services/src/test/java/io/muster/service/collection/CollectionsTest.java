@@ -205,7 +205,7 @@ class CollectionsTest {
             assertEquals(
                     IntStream.range(0, 300)
                             .boxed()
-                            .sorted(Comparator.comparing(key -> key % 3))
+                            .sorted(Comparator.comparingInt(key -> key % 3))
                             .toList(),
                     keys);
             assertEquals(2, queue.pollMax().orElseThrow().key());
@@ -314,7 +314,7 @@ class CollectionsTest {
             if (action.verb().equals("put")) {
                 return new Step<>(
                         Stream.concat(items.stream(), Stream.of(action.argument(0)))
-                                .sorted(Comparator.comparing(item -> item.charAt(0)))
+                                .sorted(Comparator.comparingInt(item -> item.charAt(0)))
                                 .toList(),
                         null);
             }

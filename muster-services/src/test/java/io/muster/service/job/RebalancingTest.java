@@ -28,11 +28,15 @@ class RebalancingTest extends JobFixture {
     @Test
     void placementAlsoWaitsForLongJobs() {
         properties.put("muster.placement.enabled", "true");
-        leadersAreSpreadOnlyAfterLongJobsHaveEnded();
+        assertSpreadAfterLongJobs();
     }
 
     @Test
     void leadersAreSpreadOnlyAfterLongJobsHaveEnded() {
+        assertSpreadAfterLongJobs();
+    }
+
+    private void assertSpreadAfterLongJobs() {
         openWithoutShardsOnN3();
         enqueue(items("long", 20, 25_000), StartOptions.DEFAULT);
         cluster.on("n3").sharding().setWeight(1);

@@ -14,6 +14,7 @@ final class ElectionSafety extends Checker {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // nodes have identity
     public void turned(NodeView node) {
         if (node.status().role() != Role.LEADER) {
             return;

@@ -119,6 +119,7 @@ final class WatchedNode implements RunningNode {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a restart creates another node
     public void close() {
         if (machine.node() == node) {
             machine.stop();

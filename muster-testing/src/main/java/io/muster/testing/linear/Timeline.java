@@ -29,7 +29,7 @@ final class Timeline {
             events[2 * i] = new Event(operations.get(i).called(), true, i);
             events[2 * i + 1] = new Event(operations.get(i).returned(), false, i);
         }
-        Arrays.sort(events, Comparator.comparingLong(Event::time).thenComparing(event -> event.call ? 0 : 1));
+        Arrays.sort(events, Comparator.comparingLong(Event::time).thenComparingInt(event -> event.call ? 0 : 1));
         head = events.length;
         next = new int[head + 1];
         previous = new int[head + 1];

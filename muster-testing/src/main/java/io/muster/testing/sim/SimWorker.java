@@ -175,6 +175,7 @@ final class SimWorker implements Worker {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // class loaders have identity
     private void turnHere() {
         Thread current = Thread.currentThread();
         ClassLoader outer = current.getContextClassLoader();

@@ -49,6 +49,7 @@ final class Wire {
     }
 
     /** Removes a message in flight, comparing by identity. */
+    @SuppressWarnings("ReferenceEquality") // equal messages are distinct
     void remove(Message message) {
         for (int i = 0; i < underway.size(); i++) {
             if (underway.get(i) == message) {

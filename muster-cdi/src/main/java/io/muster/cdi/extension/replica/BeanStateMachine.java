@@ -101,6 +101,7 @@ public final class BeanStateMachine
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the array that was checked
     public byte[] apply(byte[] command, ApplyContext entry) {
         EventBuffer context = new EventBuffer(entry);
         state.advanceTo(context.time());

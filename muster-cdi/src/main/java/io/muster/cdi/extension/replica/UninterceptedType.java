@@ -103,7 +103,7 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
                 .filter(each -> !each.getJavaMember().isSynthetic())
                 .min(Comparator.<AnnotatedConstructor<T>, Boolean>comparing(
                                 each -> !each.isAnnotationPresent(Inject.class))
-                        .thenComparing(each -> each.getParameters().size()))
+                        .thenComparingInt(each -> each.getParameters().size()))
                 .map(AnnotatedConstructor::getParameters)
                 .orElse(List.of());
     }
@@ -142,7 +142,7 @@ final class UninterceptedType<T> extends AnnotatedView implements AnnotatedType<
     }
 
     /** Returns a view of an object in which some methods, given by name, have fixed results. */
-    @SuppressWarnings("unchecked") // the proxy implements the interface of A
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the proxy implements A, and equals only itself
     private static <A> A answering(Class<? super A> api, A original, Map<String, Object> results) {
         return (A) Proxy.newProxyInstance(
                 api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> switch (method.getName()) {

@@ -75,6 +75,7 @@ public final class CallRouter {
     }
 
     /** Runs a call of a facade as a write or a read. */
+    @SuppressWarnings("ReferenceEquality") // a token of the node
     public @Nullable Object route(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, BeanMethod method) throws Exception {
         ReplicaScope scope = ReplicaScope.current();

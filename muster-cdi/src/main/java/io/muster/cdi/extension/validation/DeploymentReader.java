@@ -399,6 +399,7 @@ public final class DeploymentReader {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // both come from one collection
     private void checkBystander(AnnotatedType<?> other, Collection<AnnotatedType<?>> types) {
         for (AnnotatedType<?> type : types) {
             if (type.getJavaClass().isAssignableFrom(other.getJavaClass()) && type != other) {

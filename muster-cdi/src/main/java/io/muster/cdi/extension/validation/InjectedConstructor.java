@@ -24,7 +24,7 @@ public final class InjectedConstructor {
         List<Constructor<?>> all = Stream.of(type.getDeclaredConstructors())
                 .filter(each -> !each.isSynthetic())
                 .sorted(Comparator.<Constructor<?>, Boolean>comparing(each -> !each.isAnnotationPresent(Inject.class))
-                        .thenComparing(Constructor::getParameterCount))
+                        .thenComparingInt(Constructor::getParameterCount))
                 .toList();
         boolean added = all.size() == 2
                 && all.getFirst().getParameterCount() == 0

@@ -83,6 +83,7 @@ final class WorkflowCodeCheck {
                         .anyMatch(WorkflowCodeCheck::reviewed);
     }
 
+    @SuppressWarnings("ReferenceEquality") // a loader has one instance of each package
     private boolean follow(ReceiverWalk.Call call, Class<?> type, Executable target) {
         String name = CallChain.simpleName(type) + "." + target.getName();
         if (target.isAnnotationPresent(Activity.class)) {

@@ -98,7 +98,7 @@ class BeanStateTest {
     @Replicated
     public static class Shop {
         private final Map<String, Job> jobs = new TreeMap<>(Comparator.reverseOrder());
-        private final PriorityQueue<Integer> urgent = new PriorityQueue<>(Comparator.comparing(i -> i % 5));
+        private final PriorityQueue<Integer> urgent = new PriorityQueue<>(Comparator.comparingInt(i -> i % 5));
         private final Deque<String> recent = new ArrayDeque<>();
         private final long[] counts = new long[4];
         private List<String> names = List.of();

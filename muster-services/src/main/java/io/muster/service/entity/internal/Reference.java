@@ -138,6 +138,7 @@ record Reference<T>(EntityService service, EntityModel model, Class<T> api, Addr
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     private T proxy(InvocationHandler handler) {
         return api.cast(
                 Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, (proxy, method, arguments) -> {

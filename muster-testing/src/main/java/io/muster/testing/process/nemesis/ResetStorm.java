@@ -33,11 +33,11 @@ public record ResetStorm(int times) implements Nemesis {
                     "link " + link + " is connected",
                     TIMEOUT,
                     () -> link.counts().connections() > 0);
-            switch (scene.random().nextInt(3)) {
-                case 0 -> broken += link.reset();
-                case 1 -> broken += link.halfClose();
-                default -> broken += cut(link, 1 + scene.random().nextInt(CUT_WITHIN));
-            }
+            broken += switch (scene.random().nextInt(3)) {
+                case 0 -> link.reset();
+                case 1 -> link.halfClose();
+                default -> cut(link, 1 + scene.random().nextInt(CUT_WITHIN));
+            };
         }
         Scene.demand(broken > 0, "no connection was broken");
         scene.progress().await(Target.WRITES);

@@ -344,7 +344,7 @@ class OrdinaryCodeTest extends JournalFixture {
             return work.count(bids) + wf.receive("go", String.class);
         };
         reach(start("recorded", script), WorkflowState.WAITING);
-        order.set(Comparator.comparing(bid -> -bid));
+        order.set(Comparator.comparingInt(bid -> -bid));
         assertEquals(List.of(), workflows.verify());
         assertTrue(reach(start("new", script), WorkflowState.PARKED).failure().contains("comparator"));
     }
