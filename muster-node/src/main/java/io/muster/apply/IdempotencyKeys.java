@@ -28,8 +28,8 @@ public final class IdempotencyKeys {
     private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0, true);
     private long weight;
     private long evicted;
-
     private @Nullable MessageDigest sha256;
+
     /**
      * The size of a table.
      *

@@ -31,6 +31,7 @@ final class PageList {
     private static final int BATCH = 32;
 
     private static final int PENDING_MAX = 4 * BATCH;
+    private static final byte[] EMPTY = {};
 
     private final Executor background;
 
@@ -50,7 +51,7 @@ final class PageList {
 
     // The first page is read for its expiry, and again to remove a row. These fields spare the second inflation.
     private @Nullable Page oldest;
-    private byte[] oldestContent = new byte[0];
+    private byte[] oldestContent = EMPTY;
 
     PageList(Executor background) {
         this.background = background;
@@ -86,7 +87,7 @@ final class PageList {
     byte[] get(long number) {
         Page page = pages.get((int) (number - base));
         if (page == null) {
-            return new byte[0];
+            return EMPTY;
         }
         if (number != first()) {
             return page.content();
@@ -122,6 +123,10 @@ final class PageList {
         Page page = content.length == 0 ? null : new Page(content);
         Page old = pages.set((int) (number - base), page);
         if (old != null) {
+            if (old.equals(oldest)) {
+                oldest = null;
+                oldestContent = EMPTY;
+            }
             boolean wasPending = !pending.isEmpty() && pending.remove(old);
             pendingBytes -= wasPending ? old.length() : 0;
             bytes -= PAGE_OVERHEAD + (wasPending ? old.length() : old.storedLength());

@@ -34,6 +34,7 @@ import java.util.regex.Pattern;
  */
 public final class FileDevice implements LogDevice {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
+
     /** The zeros written to a new file between fsyncs. A larger backlog would delay the log's own fsyncs. */
     private static final int FILL = 1 << 20;
     /**

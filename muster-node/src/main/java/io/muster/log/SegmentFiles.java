@@ -6,6 +6,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -16,8 +18,12 @@ import java.util.regex.Pattern;
  */
 final class SegmentFiles {
     static final String DIRECTORY = "log";
+
     /** The zeros written to a recycled segment between fsyncs. A sync of the log may wait behind that many. */
     static final int FILL = 512 << 10;
+
+    /** The pause after each of those fsyncs, which limits the zeroing to about 100 MB a second. */
+    private static final long PAUSE_NANOS = 5_000_000;
 
     private static final Pattern SEGMENT = Pattern.compile(DIRECTORY + "/[0-9a-f]{16}\\.seg");
     private static final Pattern TEMP = Pattern.compile("[0-9a-f]{16}(-[0-9a-f]{16})?\\.tmp");
@@ -82,9 +88,11 @@ final class SegmentFiles {
 
     /**
      * Zeroes and returns the obsolete segment file that {@link #retire} set aside, as the temporary file of a new
-     * segment. Unlike {@link #createTemp}, this needs no additional disk space. {@code pause} runs after each step.
+     * segment. Unlike {@link #createTemp}, this needs no additional disk space.
+     *
+     * @param awaited whether the log waits for this segment; until then the zeroing leaves the disk to the log
      */
-    LogDevice.File reuseTemp(SegmentHeader header, Runnable pause) {
+    LogDevice.File reuseTemp(SegmentHeader header, BooleanSupplier awaited) {
         return temp(header, temp -> {
             LogDevice.File file = device.open(temp);
             try {
@@ -92,9 +100,9 @@ final class SegmentFiles {
                 for (int at = 0; at < header.bytes(); at += zeros.limit()) {
                     zeros.clear().limit(Math.min(zeros.capacity(), header.bytes() - at));
                     file.write(at, zeros);
-                    if (at + FILL < header.bytes()) {
+                    if (at + FILL < header.bytes() && !awaited.getAsBoolean()) {
                         file.force();
-                        pause.run();
+                        LockSupport.parkNanos(PAUSE_NANOS);
                     }
                 }
                 return file;

@@ -4,8 +4,8 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class SegmentPool {
     /** The maximum number of obsolete segments that are kept for reuse; any others are deleted. */
     static final int SPARES_MAX = 2;
-    /** The pause after each step of zeroing, which limits it to about 100 MB a second. */
-    private static final long PAUSE_NANOS = 5_000_000;
 
     private final SegmentFiles files;
     private final FailureLatch latch;
@@ -44,7 +42,7 @@ final class SegmentPool {
                 return;
             }
             if (ready == null) {
-                ready = make(this::pause);
+                ready = make(lock::hasQueuedThreads);
             }
             while (old.size() > SPARES_MAX || (!old.isEmpty() && !fits(old.element()))) {
                 files.discard(old.element());
@@ -93,7 +91,7 @@ final class SegmentPool {
      */
     private Segment makeNow() {
         try {
-            return make(() -> {});
+            return make(() -> true);
         } catch (NoSpaceException e) {
             throw new LogFullException(e);
         } catch (UncheckedIOException e) {
@@ -105,7 +103,7 @@ final class SegmentPool {
      * Creates the next segment, reusing an obsolete file if possible. A failed allocation can be retried. A failed
      * fsync or rename fails the log, because the state on disk is then unknown.
      */
-    private Segment make(Runnable pause) {
+    private Segment make(BooleanSupplier awaited) {
         SegmentHeader header = files.newHeader(nextSeq, segmentBytes);
         Segment spare = old.peek();
         LogDevice.File temp;
@@ -114,17 +112,10 @@ final class SegmentPool {
         } else {
             old.remove();
             durably(() -> files.retire(spare, header));
-            temp = files.reuseTemp(header, pause);
+            temp = files.reuseTemp(header, awaited);
         }
         durably(() -> files.publish(header, temp));
         return new Segment(SegmentFiles.nameOf(nextSeq), header);
-    }
-    /** Leaves the disk to the log between two steps of zeroing, unless the log waits for this segment. */
-
-    private void pause() {
-        if (!lock.hasQueuedThreads()) {
-            LockSupport.parkNanos(PAUSE_NANOS);
-        }
     }
 
     private boolean fits(Segment spare) {

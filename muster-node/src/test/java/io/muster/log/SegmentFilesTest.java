@@ -13,6 +13,15 @@ class SegmentFilesTest {
     @Test
     @Tag("slow")
     void aRecycledSegmentIsSyncedWhileItIsZeroed() {
+        assertEquals(1, syncsWhileZeroing(false));
+    }
+
+    @Test
+    void aSegmentThatTheLogAwaitsIsZeroedAtOnce() {
+        assertEquals(0, syncsWhileZeroing(true));
+    }
+
+    private static int syncsWhileZeroing(boolean awaited) {
         CrashDevice device = new CrashDevice();
         SplittableRandom random = new SplittableRandom(1);
         LogIdentity identity = IdentityFile.openOrCreate(device, Logs.OWNER, 512, random, Logs.CLOCK)
@@ -23,9 +32,7 @@ class SegmentFilesTest {
         files.retire(files.publish(first, files.createTemp(first)), second);
         List<CrashDevice.Op> seen = new ArrayList<>();
         device.failWith((op, name) -> seen.add(op));
-        List<CrashDevice.Op> beforePauses = new ArrayList<>();
-        files.reuseTemp(second, () -> beforePauses.add(seen.getLast())).close();
-        assertEquals(List.of(CrashDevice.Op.FORCE), beforePauses);
-        assertEquals(1, Collections.frequency(seen, CrashDevice.Op.FORCE));
+        files.reuseTemp(second, () -> awaited).close();
+        return Collections.frequency(seen, CrashDevice.Op.FORCE);
     }
 }

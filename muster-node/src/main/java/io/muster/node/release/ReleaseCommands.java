@@ -36,7 +36,7 @@ public final class ReleaseCommands {
         this.deadline = group.now() + timeout.toNanos();
     }
 
-    /** Returns the id of a reachable node that runs the active release, from which this standby can borrow a snapshot. */
+    /** Returns the id of a reachable node of the active release, from which this standby can borrow a snapshot. */
     public String snapshotSource() {
         await("no node of the active release could be reached", () -> {}, () -> !group.readers()
                 .isEmpty());
