@@ -4,6 +4,7 @@
 #   bench.sh rate [rounds [secs [systems [loads]]]] the highest rate of independent requests with a p99 under 50 ms
 #   bench.sh latency [rounds [secs [rates [systems [loads]]]]] latency at fixed rates, and the seconds with a p99 over 50 ms
 #   bench.sh tail [secs [rate [systems [loads]]]] the causes of the slowest requests
+#   bench.sh chart CSV SVG      draws the samples of rate or latency as p99 over rate; paths are relative to the repository
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh pause [rounds [entries [bytes]]] longest calls during snapshots of mutable and of immutable values
@@ -56,6 +57,7 @@ case "${1:-peers}" in
     peers) program=compare.Comparison ;;
     rate) program=compare.RateComparison ;;
     tail) program=compare.TailProfile ;;
+    chart) program=compare.LatencyChart ;;
     latency) program=compare.LatencyComparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     pause) program=PauseBenchmark; flags=-Xmx64m ;;

@@ -6,6 +6,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -43,18 +44,26 @@ record Arrivals(long writes, long failures, boolean abandoned, Histogram latenci
         return latencies.getValueAtPercentile(percentile) / 1e6;
     }
 
+    /** Adds what another node has seen in the same seconds. */
     Arrivals plus(Arrivals other) {
+        return merge(
+                other,
+                IntStream.range(0, seconds.size())
+                        .mapToObj(i -> seconds.get(i).plus(other.seconds.get(i)))
+                        .toList());
+    }
+
+    Arrivals followedBy(Arrivals later) {
+        return merge(
+                later, Stream.concat(seconds.stream(), later.seconds.stream()).toList());
+    }
+
+    private Arrivals merge(Arrivals other, List<Second> merged) {
         Histogram both = new Histogram(3);
         both.add(latencies);
         both.add(other.latencies);
         return new Arrivals(
-                writes + other.writes,
-                failures + other.failures,
-                abandoned || other.abandoned,
-                both,
-                IntStream.range(0, seconds.size())
-                        .mapToObj(i -> seconds.get(i).plus(other.seconds.get(i)))
-                        .toList());
+                writes + other.writes, failures + other.failures, abandoned || other.abandoned, both, merged);
     }
 
     String format() {

@@ -34,12 +34,18 @@ public final class RateComparison {
             int first = FIRST_RATE * (turn.load().readsPerWrite == 0 ? 1 : 3);
             RateSearch search = new RateSearch(table.latest(turn.entrant(), turn.load(), first), turn.round() > 1);
             Measurement best = null;
-            do {
-                Measurement sample = turns.sample(turn, search.next(), least, OpenLoop.EarlyEnd.P99_MISSED);
-                best = best == null || sample.passes() ? sample : best;
-                search.onSample(sample.passes());
-            } while (!search.isDone());
-            table.add(best);
+            try {
+                do {
+                    Measurement sample = turns.sample(turn, search.next(), least, OpenLoop.EarlyEnd.P99_MISSED);
+                    best = best == null || sample.passes() ? sample : best;
+                    search.onSample(sample.passes());
+                } while (!search.isDone());
+            } finally {
+                // An overload that ends a node does not undo the rate that has passed.
+                if (best != null) {
+                    table.add(best);
+                }
+            }
         });
         System.out.println("\n" + table.format(loads));
     }

@@ -26,7 +26,7 @@ final class RateTable {
     /** Returns the last rate of a system under a load, or {@code fallback} if there is none. */
     int latest(Entrant entrant, Load load, int fallback) {
         List<Measurement> own = of(load, entrant::equals);
-        return own.isEmpty() ? fallback : rate(own.getLast());
+        return own.isEmpty() || !own.getLast().passes() ? fallback : rate(own.getLast());
     }
 
     /** Returns a table of the rates, and one of the ratios. */

@@ -29,11 +29,8 @@ public final class TailProfile {
         Options options = new Options(List.of(args));
         Duration least = Duration.ofSeconds(options.number(1, 30));
         int rate = options.number(2, 10_000);
-        List<Entrant> entrants = options.names(
-                3,
-                Entrant.FOR_REQUESTS,
-                "bean"); // The first recording of a process discards all compiled code, so one starts before the
-                         // warm-up.
+        List<Entrant> entrants = options.names(3, Entrant.FOR_REQUESTS, "bean");
+        // The first recording of a process discards all compiled code, so one starts before the warm-up.
         Turns turns = new Turns(options.directory("tail"), "-XX:StartFlightRecording:settings=none");
         turns.run(1, entrants, options.names(4, List.of(Load.values()), "writes"), turn -> {
             TailCauses causes = new TailCauses(Instant.now());

@@ -30,9 +30,8 @@ final class TailRecording {
         recording.enable("jdk.GCPhasePause");
         recording.enable("jdk.Compilation").withThreshold(SLOW);
         recording.enable("jdk.FileForce").withThreshold(SLOW).withoutStackTrace();
-        recording
-                .enable("jdk.ExecutionSample")
-                .withPeriod(SAMPLE); // These events are for whoever opens the file in a profiler.
+        recording.enable("jdk.ExecutionSample").withPeriod(SAMPLE);
+        // These events are for whoever opens the file in a profiler.
         recording.enable("jdk.NativeMethodSample").withPeriod(SAMPLE);
         recording.enable("jdk.ThreadCPULoad").withPeriod(Duration.ofSeconds(5));
         recording.enable("jdk.ObjectAllocationSample").with("throttle", "100/s");

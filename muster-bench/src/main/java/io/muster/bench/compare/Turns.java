@@ -20,21 +20,23 @@ import java.util.Map;
 final class Turns {
     private static final Duration LEAD_IN = Duration.ofMillis(200);
     private static final Duration REST = Duration.ofMillis(500);
+    private static final Duration EXTENSION = Duration.ofSeconds(2);
+    private static final int EXTENSIONS_MAX = 5;
 
     private final Map<Entrant, ProcessCluster> clusters = new EnumMap<>(Entrant.class);
     private final Path directory;
     private final Path samples;
     private final Delays delays;
-
     private final List<String> flags;
+
     /** A system with one load in one round. */
     record Turn(int round, Entrant entrant, Load load, ProcessCluster cluster) {}
 
     interface Action {
         void run(Turn turn) throws IOException, InterruptedException;
     }
-    /** Creates the turns, whose nodes get further JVM {@code flags}. */
 
+    /** Creates the turns, whose nodes get further JVM {@code flags}. */
     Turns(Path directory, String... flags) throws IOException {
         this.flags = List.of(flags);
         this.directory = directory;
@@ -109,7 +111,7 @@ final class Turns {
         return cluster;
     }
 
-    /** Takes a sample that lasts for at least the given time, and spans a snapshot. */
+    /** Takes a sample that lasts for at least the given time, and spans a snapshot of each node. */
     Measurement sample(Turn turn, int rate, Duration least, OpenLoop.EarlyEnd earlyEnd)
             throws IOException, InterruptedException {
         ProcessCluster cluster = turn.cluster;
@@ -117,19 +119,20 @@ final class Turns {
         long cpu = cluster.cpuMicros();
         Arrivals seen =
                 cluster.arrivals(rate, turn.load.readsPerWrite, LEAD_IN, turn.load.covering(least, rate), earlyEnd);
+        long wanted = snapshots + (turn.entrant == Entrant.FLOOR ? 0 : NodeSetup.NODES);
+        OpenLoop.EarlyEnd end = earlyEnd == OpenLoop.EarlyEnd.NEVER ? earlyEnd : OpenLoop.EarlyEnd.OVERLOADED;
+        // Replicas that save in turns may need longer than one interval.
+        for (int i = 0; i < EXTENSIONS_MAX && !seen.isOverloaded() && cluster.snapshots() < wanted; i++) {
+            seen = seen.followedBy(cluster.arrivals(rate, turn.load.readsPerWrite, Duration.ZERO, EXTENSION, end));
+        }
+        long taken = cluster.snapshots() - snapshots;
+
         double requests = seen.latencies().getTotalCount() + rate * LEAD_IN.toMillis() / 1000.0;
         double cpuMicros = (cluster.cpuMicros() - cpu) / requests;
         // A snapshot or a backlog that is left over must not fall into the next sample.
         Thread.sleep(seen.isOverloaded() ? REST.multipliedBy(2) : REST);
-        Measurement sample = new Measurement(
-                turn.round,
-                turn.entrant,
-                turn.load,
-                rate,
-                cluster.isWarm(),
-                seen,
-                cpuMicros,
-                cluster.snapshots() - snapshots);
+        Measurement sample =
+                new Measurement(turn.round, turn.entrant, turn.load, rate, cluster.isWarm(), seen, cpuMicros, taken);
         append(sample.csv());
         return sample;
     }
