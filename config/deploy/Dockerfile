@@ -6,6 +6,7 @@ RUN useradd --uid 10001 --user-group muster && install -d -o muster -g muster /d
 COPY libs /app/libs
 COPY muster-helidon-example.jar /app/
 # From JDK 25 on, start one node and stop it again. The JVM then writes its AOT cache, which shortens later starts.
+# The cached machine code stays unused, because the image may run on another processor.
 SHELL ["/bin/bash", "-ec"]
 RUN touch /app/jvm.options; \
     java -XX:+PrintFlagsFinal -version | grep AOTCacheOutput || exit 0; \
@@ -20,7 +21,7 @@ RUN touch /app/jvm.options; \
     sleep 5; kill $node; wait $node || true; \
     rm -r /app/training; \
     chmod a+r /app/start.aot; \
-    echo -XX:AOTCache=/app/start.aot >/app/jvm.options
+    echo -XX:AOTCache=/app/start.aot -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching >/app/jvm.options
 ENV SERVER_HOST=0.0.0.0 SERVER_PORT=8080 MUSTER_NODE_HOST=0.0.0.0 MUSTER_DATA_DIR=/data/muster
 USER 10001
 VOLUME /data
