@@ -73,6 +73,18 @@ class ComparisonScenarioTest {
     @Test
     void aRolloutWaitsForAComparison() {
         startLarge();
+        assertRolloutWaits();
+    }
+
+    @Test
+    void aStandbyThatNeedsNoCopyWaitsForTheComparisonToo() {
+        startLarge();
+        cluster.quiet = true;
+        cluster.run(1);
+        assertRolloutWaits();
+    }
+
+    private void assertRolloutWaits() {
         cluster.tallies.get("n1").note = 1;
         cluster.version = "2";
         cluster.sim.restart("n3");

@@ -82,6 +82,7 @@ final class TallyCluster implements AutoCloseable {
     int digestSeconds;
     int runs;
     int failedCalls;
+    boolean quiet;
     Duration slowestCall = Duration.ZERO;
 
     TallyCluster(int nodes, Map<String, String> keys) {
@@ -120,8 +121,11 @@ final class TallyCluster implements AutoCloseable {
         return sim.node(id).group(GROUP).writeAsync(add, TIMEOUT);
     }
 
-    /** Writes through n1 five times a second from now on. */
+    /** Writes through n1 five times a second until the cluster is {@code quiet}. */
     void load() {
+        if (quiet) {
+            return;
+        }
         Duration began = sim.now();
         var unused = add("n1", 1).whenComplete((sum, failure) -> {
             failedCalls += failure == null ? 0 : 1;
