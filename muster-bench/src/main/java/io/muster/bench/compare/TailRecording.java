@@ -31,7 +31,7 @@ final class TailRecording {
         recording.enable("jdk.Compilation").withThreshold(SLOW);
         recording.enable("jdk.FileForce").withThreshold(SLOW).withoutStackTrace();
         recording.enable("jdk.ExecutionSample").withPeriod(SAMPLE);
-        // These events are for whoever opens the file in a profiler.
+        // TailCauses ignores the following events. A profiler can display them.
         recording.enable("jdk.NativeMethodSample").withPeriod(SAMPLE);
         recording.enable("jdk.ThreadCPULoad").withPeriod(Duration.ofSeconds(5));
         recording.enable("jdk.ObjectAllocationSample").with("throttle", "100/s");
