@@ -103,13 +103,23 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         public final SnapshotMark mark;
         public final SnapshotProgress progress;
         final StateWriter state;
+/** Whether a delta will do, because only the next start needs this state. */
+final boolean idle;
 
-        public Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
+public Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
+this(group, mark, progress, state, false);
+}
+
+private Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state, boolean idle) {
             this.group = group;
             this.mark = mark;
             this.progress = progress;
-            this.state = state;
-        }
+            this.state = state; this.idle = idle; }
+
+/** Creates the task for the state of an idle group. */
+public static Save ofIdle(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
+return new Save(group, mark, progress, state, true);
+}
     }
 
     /** A request to sync and commit a snapshot file whose content has already been written. */

@@ -1,5 +1,8 @@
 package io.muster.node.snapshots;
 
+import io.muster.snapshot.DeltaWriter;
+import io.muster.snapshot.SnapshotDeltas;
+import io.muster.log.LogDevice;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
@@ -84,6 +87,7 @@ public final class SnapshotWorker implements Duty {
     private static final long QUIET_NANOS = 60_000_000_000L;
 
     private final SnapshotStore store;
+private final SnapshotDeltas deltas;
     private final SnapshotSender source;
     private final SnapshotSourceSelector search;
     private final Pace pace;
@@ -107,8 +111,9 @@ public final class SnapshotWorker implements Duty {
      * @param seed the initial value of the counter that gives each download its id. The value differs for each start of
      *     the node, so that a late chunk from before a restart is not mistaken for part of a new download.
      */
-    public SnapshotWorker(SnapshotStore store, Pace pace, long seed, Outlets out) {
+    public SnapshotWorker(SnapshotStore store, LogDevice files, Pace pace, long seed, Outlets out) {
         this.store = store;
+this.deltas = new SnapshotDeltas(files, store);
         this.source = new SnapshotSender(store);
         this.search = new SnapshotSourceSelector(pace.timeoutNanos() / 10);
         this.pace = pace;
@@ -168,7 +173,8 @@ public final class SnapshotWorker implements Duty {
             case SnapshotTask.Held reply -> search.received(reply.peer, reply.held);
             case SnapshotTask.Save save -> {
                 try {
-                    SnapshotWriter writer = store.write(save.group, save.mark);
+                    // This save may cancel a download, and then only a snapshot can take its place.
+SnapshotWriter writer = save.idle && !offers.containsKey(save.group) ? deltas.write(save.group, save.mark, save.progress.deltaBytes) : store.write(save.group, save.mark);
                     finish(save.group, save.mark, save.progress, writer, save.state);
                 } catch (NoSpaceException e) {
                     rethrowUnlessDiskFull(e);
@@ -226,7 +232,8 @@ public final class SnapshotWorker implements Duty {
         offers.remove(group);
         search.forget(group);
         source.forget(group);
-        store.forget(group);
+        deltas.forget(group);
+store.forget(group);
     }
 
     private void finish(
@@ -236,7 +243,12 @@ public final class SnapshotWorker implements Duty {
             progress.size = writer.length();
             cancelObsoleteFetch(group, mark);
             writer.commit();
-            progress.metrics.snapshotTaken(progress.size);
+            if (writer instanceof DeltaWriter delta && delta.deltaBytes() > 0) {
+progress.onDelta(mark, delta.deltaBytes());
+return;
+}
+progress.deltaBytes = 0;
+progress.metrics.snapshotTaken(progress.size);
             progress.metrics.observer().snapshotTaken(group, mark.last().index(), progress.size);
             progress.listener.accept(null);
             progress.tail = mark;
@@ -245,9 +257,8 @@ public final class SnapshotWorker implements Duty {
             progress.end();
             out.taken(group, mark, retain);
         } catch (IOException | RuntimeException e) {
-            discard(writer);
-            notTaken(group, mark, progress, e);
-        }
+            discard(writer); notTaken(group, mark, progress, e); return; }
+deltas.forget(group);
     }
 
     /**
@@ -285,6 +296,8 @@ public final class SnapshotWorker implements Duty {
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress progress, Exception why) {
         progress.listener.accept(why);
         progress.failure = why;
+// Only a snapshot ends the reports of this failure, so the next save must not be a delta.
+progress.deltaBytes = Long.MAX_VALUE;
         progress.end();
         progress.metrics.snapshotFailed();
         progress.metrics.observer().snapshotFailed(group, why);

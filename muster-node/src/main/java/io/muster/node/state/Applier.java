@@ -378,9 +378,7 @@ public final class Applier implements Duty {
     @Override
     public void idle(long nowNanos) {
         long longest = checks.isEmpty() ? WAIT_NANOS : DivergenceChecks.TICK_NANOS;
-        long usual = snapshotWaits
-                ? Math.min(SNAPSHOT_POLL_NANOS, snapshots.deferredNanos())
-                : Math.min(longest, snapshots.intervalNanos());
+        long usual = snapshotWaits ? SNAPSHOT_POLL_NANOS : Math.min(longest, snapshots.intervalNanos());
         wakeSignal.park(tasks, captures.isEmpty() && !snapshots.hasUnsent() ? usual : REQUEST_NANOS);
     }
 

@@ -138,8 +138,6 @@ public final class SnapshotScheduler {
      */
     private long sizes;
 
-    private long deferredNanos = Long.MAX_VALUE;
-
     private final TreeMap<Integer, Due> groups = new TreeMap<>();
     /**
      * The queue of removed groups whose snapshots must still be deleted. A group leaves the queue when the snapshot
@@ -196,9 +194,8 @@ public final class SnapshotScheduler {
     void applied(ApplyTask.Entries task, long now) {
         Due due = of(task.group, task.state, now);
         due.entries += task.entries.size();
-        long bytes = Entry.bytes(task.entries);
-        due.idle.onApplied(bytes, task.state.state().releases().lastCommand(), now);
-        due.bytes += bytes;
+        due.idle.onApplied(now);
+        due.bytes += Entry.bytes(task.entries);
         if (!due.reserved && !due.isBusy(now) && large(due) && freeSlots() > 0) {
             takeTimed(task.group, due, now, false);
         }
@@ -235,6 +232,7 @@ public final class SnapshotScheduler {
         Due due = of(group, state, now);
         due.begin(now, logged.getAsLong());
         due.progress.tail = mark;
+due.progress.deltaIndex = -1;
         try (SnapshotReader stored = store.read(group, mark.last()).orElse(null)) {
             due.progress.size =
                     stored == null ? due.progress.size : stored.content().bytes();
@@ -265,7 +263,6 @@ public final class SnapshotScheduler {
             gone.removeFirst();
         }
         boolean waits = false;
-        deferredNanos = Long.MAX_VALUE;
         int freeSlots = freeSlots();
         long written = logged.getAsLong();
         // Larger states are saved less often, so that snapshots do not write more than the log.
@@ -305,14 +302,7 @@ public final class SnapshotScheduler {
         return waits;
     }
 
-    /** Returns the time from the last {@link #takeDueSnapshots} until a deferred idle snapshot is due. */
-    long deferredNanos() {
-        return deferredNanos;
-    }
-
     private boolean saveIdle(int group, Due due, long now) {
-        long deferred = due.idle.deferredNanos(due.progress.size, now);
-        deferredNanos = deferred > 0 ? Math.min(deferredNanos, deferred) : deferredNanos;
         SnapshotTask task = due.idle.begin(group, due.state, due.progress, store, now);
         due.startedAt = task == null ? due.startedAt : now;
         if (task != null && !send(task, due)) {

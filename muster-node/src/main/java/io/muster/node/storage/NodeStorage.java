@@ -1,5 +1,6 @@
 package io.muster.node.storage;
 
+import io.muster.snapshot.SnapshotDeltas;
 import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
@@ -284,7 +285,8 @@ public record NodeStorage(
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
             directory.metadata.write(next.ofWitness(witness));
-            Runnable release = closing(snapshots, directory.release);
+            new SnapshotDeltas(device, snapshots).recover((group, entry) -> log.restored(group).terms().holds(entry));
+Runnable release = closing(snapshots, directory.release);
             NodeStorage opened = new NodeStorage(
                     release,
                     device,

@@ -1,6 +1,10 @@
 package io.muster.testing.release;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.HashSet;
+import java.util.Set;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
@@ -10,7 +14,7 @@ import io.muster.testing.SimNodes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,31 +28,39 @@ class IdleSnapshotTest {
     static final class Text implements StateMachine<String, Integer> {
         String text = "";
 
+private final transient String version;
+
+Text(String version) { this.version = version; }
+
         @Override
         public Integer apply(String more, ApplyContext context) {
-            text += more;
+            text += version.equals("1") ? more : more + more;
             return text.length();
         }
 
         @Override
         public String codeVersion() {
-            return "1";
+            return version;
         }
     }
 
-    private final SimNodes sim = SimNodes.builder(5)
+    private final SplittableRandom random = new SplittableRandom(1);
+private String version = "1";
+private int length;
+
+private final SimNodes sim = SimNodes.builder(5)
             .nodes(1)
             .property("muster.release", "auto")
-            .groups(id -> Map.of(GROUP, TypedStateMachine.of(new Text())))
+            .groups(id -> Map.of(GROUP, TypedStateMachine.of(new Text(version))))
             .start();
 
     @BeforeEach
     void fill() {
         sim.runFor(Duration.ofSeconds(10));
         for (int i = 0; i < 30; i++) {
-            isSavedAfter(10_000, 1);
+            write(10_000, 1);
         }
-        assertTrue(isSavedAfter(1, 3000));
+        write(1, 3_000);
     }
 
     @AfterEach
@@ -56,29 +68,52 @@ class IdleSnapshotTest {
         sim.close();
     }
 
-    /** Writes some bytes, waits, and returns whether a snapshot has been taken since. */
-    private boolean isSavedAfter(int bytes, int millis) {
-        long before = sim.node("n1").glance(GROUP).commitIndex();
-        sim.await(sim.node("n1").group(GROUP).writeAsync("x".repeat(bytes), Duration.ofSeconds(10)));
-        sim.runFor(Duration.ofMillis(millis));
-        return sim.node("n1").glance(GROUP).snapshotIndex() > before;
-    }
+    /** Writes some random letters, and then waits. */
+private void write(int letters, int millis) {
+String text = random.ints(letters, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
+length = (Integer) sim.await(sim.node("n1").group(GROUP).writeAsync(text, Duration.ofSeconds(10)));
+sim.runFor(Duration.ofMillis(millis));
+}
 
-    @Test
-    void smallWritesAreSavedOnlyByALongerPauseButWithinThreeSeconds() {
-        SplittableRandom random = new SplittableRandom(1);
-        for (int round = 0; round < 10; round++) {
-            for (int i = 0; i < 5; i++) {
-                assertFalse(isSavedAfter(1, random.nextInt(1000, 2600)));
-            }
-            assertTrue(isSavedAfter(1, 2950));
-        }
-    }
+private long savedBytes() {
+return sim.node("n1").metrics().get("muster_snapshot_bytes_total");
+}
 
-    @Test
-    void writesThatAddUpAreSavedInAShortPause() {
-        long saved =
-                IntStream.range(0, 30).filter(i -> isSavedAfter(4000, 2500)).count();
-        assertTrue(saved >= 2 && saved <= 8, () -> saved + " snapshots");
-    }
+@ParameterizedTest
+@ValueSource(ints = {2_500, 3_000, 10_000})
+void smallWritesAreAllSavedAndCostLittleAtAnyPace(int millis) {
+long first = savedBytes();
+for (int i = 0; i < 30; i++) {
+long before = savedBytes();
+write(10, millis);
+assertTrue(savedBytes() > before);
+}
+long bytes = savedBytes() - first;
+assertTrue(bytes < 30 * 1_000, () -> bytes + " bytes");
+}
+
+@Test
+void writesThatAddUpLeadToSnapshots() {
+Set<Long> indexes = new HashSet<>();
+for (int i = 0; i < 60; i++) {
+write(1_000, 3_000);
+indexes.add(sim.node("n1").glance(GROUP).snapshotIndex());
+}
+assertEquals(2, indexes.size());
+}
+
+@Test
+void changedCodeTakesOverAfterACrash() {
+long snapshot = sim.node("n1").glance(GROUP).snapshotIndex();
+write(10, 3_000);
+write(10, 3_000);
+assertEquals(snapshot, sim.node("n1").glance(GROUP).snapshotIndex(), "the log must keep these writes");
+int before = length;
+sim.crash("n1");
+version = "2";
+sim.restart("n1");
+sim.runFor(Duration.ofSeconds(10));
+write(1, 1);
+assertEquals(before + 2, length);
+}
 }
