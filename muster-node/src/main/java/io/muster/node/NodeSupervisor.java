@@ -166,8 +166,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
     }
 
     @Override
-    public void ticked(long now) {
-        if (parts != null && parts.knownMembers().isOutdated() && --followIn <= 0) {
+    public void ticked(long now, int elapsed) {
+followIn -= parts != null && parts.knownMembers().isOutdated() ? elapsed : 0;
+if (parts != null && parts.knownMembers().isOutdated() && followIn <= 0) {
             updateMembers(parts, now);
             // An update reads all groups, so updates are spaced out while many groups change in turn.
             followIn = parts.groups().size() / FOLLOWS_MAX;
@@ -208,12 +209,13 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (reconciler != null) {
             reconciler.tick(now);
         }
-        if (parts != null && (unchecked.hasNext() || ++ticks % CHECK_TICKS == 0)) {
+        ticks += elapsed;
+if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
             if (!unchecked.hasNext()) {
                 unchecked = parts.groups().entrySet().iterator();
                 reasons.keySet().retainAll(parts.groups().keySet());
             }
-            for (int i = 0; i < CHECKS_MAX && unchecked.hasNext(); i++) {
+            for (int i = 0; i < elapsed * CHECKS_MAX && unchecked.hasNext(); i++) {
                 Map.Entry<String, LocalGroup> next = unchecked.next();
                 checkGroup(next.getKey(), next.getValue(), now);
             }

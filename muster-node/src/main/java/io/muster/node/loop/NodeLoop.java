@@ -74,8 +74,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
      * node.
      */
     public interface Supervisor {
-        /** Called on the event loop at every timer tick, to run the node's periodic work. */
-        void ticked(long nowNanos);
+        /**
+ * Called on the event loop to run the node's periodic work. An idle loop skips ticks, so the call stands for {@code elapsed} of them, at most {@link TickClock#IDLE_TICKS_MAX}.
+ */
+void ticked(long nowNanos, int elapsed);
 
         /**
          * Returns whether the event loop may process messages from a peer. Messages from a new peer must wait until
@@ -133,6 +135,8 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     private long tick;
     private long now;
     private long term;
+/** Whether anything but heartbeats has happened in this tick. The periodic work may have to act on it at the next. */
+private boolean active;
 
     public NodeLoop(
             Transport transport,
@@ -189,8 +193,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         now = nowNanos;
         tick(nowNanos);
         arrivals();
-        events.drain(onEvent);
-        requests.drain(onRequest);
+        active |= events.drain(onEvent) + requests.drain(onRequest) > 0 || !held.isEmpty() || !router.isIdle();
         router.poll(nowNanos);
         long highest = groups.finish();
         if (highest > term) {
@@ -220,6 +223,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         }
         for (int i = 0; i < arrived.size(); i++) {
             Arrival arrival = arrived.get(i);
+active |= !isHeartbeat(arrival);
             if (supervisor.mayProcessMessages(arrival.peer())) {
                 handle(arrival);
             } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.RaftMessage)) {
@@ -230,7 +234,11 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
         arrived.clear();
     }
 
-    private void tick(long nowNanos) {
+    private static boolean isHeartbeat(Arrival arrival) {
+return arrival instanceof Arrival.RaftMessage(Message message) && (message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply);
+}
+
+private void tick(long nowNanos) {
         long next = clock.tickAt(nowNanos);
         if (next != tick) {
             long before = tick;
@@ -238,8 +246,9 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             if (clock.wasPaused(before, next)) {
                 groups.forEach(group -> group.onPause(before));
             }
-            supervisor.ticked(nowNanos);
-            groups.tick(tick);
+            int elapsed = Math.clamp(next - before, 1, TickClock.IDLE_TICKS_MAX);
+active = false;
+supervisor.ticked(nowNanos, elapsed); groups.tick(tick, elapsed);
         }
     }
 
@@ -303,7 +312,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     public void idle(long nowNanos) {
         wakeSignal.sleep();
         boolean nothing = events.isEmpty() && requests.isEmpty() && router.isIdle();
-        transport.poll(nothing ? clock.untilNext(nowNanos) : 0, this);
+        transport.poll(nothing ? clock.sleepNanos(nowNanos, active ? 0 : groups.due()) : 0, this);
         wakeSignal.awake();
     }
 
