@@ -152,7 +152,9 @@ public final class SnapshotDeltas {
                         NodeCodes.NO_SNAPSHOT + " cannot make a snapshot of " + name + " (" + e.getMessage()
                                 + "): its writes are replayed from the log");
             }
-            delete(name);
+files.delete(name);
+// A discarded delta must not come back, because this process may reach another state from the log.
+files.forceDirectory(DIRECTORY);
         }
     }
 
@@ -204,15 +206,9 @@ public final class SnapshotDeltas {
         }
     }
 
-    /** Deletes the delta of a group durably, if there is one. */
-    public void forget(int group) {
-        if (files.exists(name(group))) {
-            delete(name(group));
-        }
-    }
-
-    private void delete(String name) {
-        files.delete(name);
-        files.forceDirectory(DIRECTORY);
-    }
+    /** Deletes the delta of a group whose snapshot has been replaced or deleted. */
+public void forget(int group) {
+try { if (files.exists(name(group))) { files.delete(name(group)); } }
+catch (UncheckedIOException e) { LOG.log(Level.DEBUG, "the next start deletes the file", e); }
+}
 }

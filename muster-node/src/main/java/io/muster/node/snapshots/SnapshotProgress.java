@@ -26,7 +26,7 @@ public final class SnapshotProgress {
     public volatile long retain;
     /** Size of the latest snapshot in bytes. */
     public volatile long size;
-/** The last index that the group's delta covers, or -1 if it has none. */
+/** The last index that a delta of the group has covered, or -1. */
 public volatile long deltaIndex = -1;
 /** The bytes of all deltas since the latest snapshot. */
 volatile long deltaBytes;

@@ -232,7 +232,6 @@ public final class SnapshotScheduler {
         Due due = of(group, state, now);
         due.begin(now, logged.getAsLong());
         due.progress.tail = mark;
-due.progress.deltaIndex = -1;
         try (SnapshotReader stored = store.read(group, mark.last()).orElse(null)) {
             due.progress.size =
                     stored == null ? due.progress.size : stored.content().bytes();
