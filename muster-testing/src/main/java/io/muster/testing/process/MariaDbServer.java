@@ -77,7 +77,8 @@ public final class MariaDbServer implements AutoCloseable {
 
     /** {@return the JDBC URL, which includes the user and needs no password} */
     public String jdbcUrl() {
-        return "jdbc:mariadb://127.0.0.1:" + port.number() + "/muster?user=root";
+        // MariaDB's driver 4 demands TLS by default. MySQL's driver accepts this spelling too.
+        return "jdbc:mariadb://127.0.0.1:" + port.number() + "/muster?user=root&sslMode=DISABLED";
     }
 
     /** Ends the server at once, like a crash, and keeps its data. */
