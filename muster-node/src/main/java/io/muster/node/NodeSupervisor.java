@@ -167,8 +167,8 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
 
     @Override
     public void ticked(long now, int elapsed) {
-followIn -= parts != null && parts.knownMembers().isOutdated() ? elapsed : 0;
-if (parts != null && parts.knownMembers().isOutdated() && followIn <= 0) {
+        followIn -= parts != null && parts.knownMembers().isOutdated() ? elapsed : 0;
+        if (parts != null && parts.knownMembers().isOutdated() && followIn <= 0) {
             updateMembers(parts, now);
             // An update reads all groups, so updates are spaced out while many groups change in turn.
             followIn = parts.groups().size() / FOLLOWS_MAX;
@@ -210,7 +210,7 @@ if (parts != null && parts.knownMembers().isOutdated() && followIn <= 0) {
             reconciler.tick(now);
         }
         ticks += elapsed;
-if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
+        if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
             if (!unchecked.hasNext()) {
                 unchecked = parts.groups().entrySet().iterator();
                 reasons.keySet().retainAll(parts.groups().keySet());

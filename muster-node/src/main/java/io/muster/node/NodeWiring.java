@@ -320,7 +320,7 @@ final class NodeWiring {
         SnapshotEvents snapshotEvents = new SnapshotEvents(inbox.events(), inbox.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(),
-                storage.files(), SnapshotWorker.pace(snapshotConfig.throttle()),
+                SnapshotWorker.pace(snapshotConfig.throttle()),
                 random.nextLong() >>> 2,
                 snapshotEvents);
         // A simulation uses one processor, so that it does not depend on the machine that runs it.

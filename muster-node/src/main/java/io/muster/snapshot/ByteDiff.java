@@ -10,7 +10,8 @@ import java.util.Arrays;
  * with a rolling hash, so they may have moved.
  *
  * <pre>
- * repeated until the target is complete:  count u32 | so many new bytes | offset u32 | length u32 of a range of the source
+ * repeated until the target is complete:
+ *   count u32 | so many new bytes | offset u32 | length u32 of a range of the source
  * </pre>
  */
 final class ByteDiff {

@@ -3,6 +3,7 @@ package io.muster.snapshot;
 import io.muster.codes.NodeCodes;
 import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
+import io.muster.log.MemoryDevice;
 import io.muster.log.NoSpaceException;
 import io.muster.raft.EntryId;
 import io.muster.raft.Payload;
@@ -62,8 +63,11 @@ public final class SnapshotDeltas {
     private final LogDevice files;
     private final SnapshotStore store;
 
-    public SnapshotDeltas(LogDevice files, SnapshotStore store) {
-        this.files = files;
+    /**
+     * Keeps the deltas beside the snapshot files. Any other store gets none, because it may encrypt or move the state.
+     */
+    public SnapshotDeltas(SnapshotStore store) {
+        this.files = store instanceof SnapshotFiles standard ? standard.device() : new MemoryDevice();
         this.store = store;
     }
 
@@ -79,7 +83,7 @@ public final class SnapshotDeltas {
     public SnapshotWriter write(int group, SnapshotMark mark, long spent) {
         Source source;
         try {
-            source = source(group);
+            source = store instanceof SnapshotFiles ? source(group) : null;
         } catch (SnapshotDamagedException | UncheckedIOException e) {
             LOG.log(Level.WARNING, NodeCodes.LOG_DAMAGED + " an unreadable snapshot is replaced: " + e.getMessage());
             source = null;
@@ -152,9 +156,9 @@ public final class SnapshotDeltas {
                         NodeCodes.NO_SNAPSHOT + " cannot make a snapshot of " + name + " (" + e.getMessage()
                                 + "): its writes are replayed from the log");
             }
-files.delete(name);
-// A discarded delta must not come back, because this process may reach another state from the log.
-files.forceDirectory(DIRECTORY);
+            files.delete(name);
+            // A discarded delta must not come back, because this process may reach another state from the log.
+            files.forceDirectory(DIRECTORY);
         }
     }
 
@@ -206,9 +210,22 @@ files.forceDirectory(DIRECTORY);
         }
     }
 
+    /** Deletes the delta of a group durably, because its state must not return. */
+    public void discard(int group) {
+        if (files.exists(name(group))) {
+            files.delete(name(group));
+            files.forceDirectory(DIRECTORY);
+        }
+    }
+
     /** Deletes the delta of a group whose snapshot has been replaced or deleted. */
-public void forget(int group) {
-try { if (files.exists(name(group))) { files.delete(name(group)); } }
-catch (UncheckedIOException e) { LOG.log(Level.DEBUG, "the next start deletes the file", e); }
-}
+    public void forget(int group) {
+        try {
+            if (files.exists(name(group))) {
+                files.delete(name(group));
+            }
+        } catch (UncheckedIOException e) {
+            LOG.log(Level.DEBUG, "the next start deletes the file", e);
+        }
+    }
 }

@@ -153,6 +153,10 @@ final class SnapshotFiles implements SnapshotStore {
         return true;
     }
 
+    LogDevice device() {
+        return device;
+    }
+
     int compression() {
         return compression;
     }

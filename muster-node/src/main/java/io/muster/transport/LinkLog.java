@@ -37,17 +37,22 @@ final class LinkLog {
     }
 
     /** Logs that a connection could not be established, or has dropped a frame. */
-void ended(String who, DisconnectReason reason, String text, long now) { ended(who, false, reason, text, now); }
+    void ended(String who, DisconnectReason reason, String text, long now) {
+        ended(who, false, reason, text, now);
+    }
 
-/**
- * Logs that a connection has ended. Nodes do not start at the same moment, are slow at first, and close the connections with which they have found the cluster. So an attempt that ends without a refusal is routine for the first 30 seconds.
- */
-void ended(String who, boolean established, DisconnectReason reason, String text, long now) {
+    /**
+     * Logs that a connection has ended. Nodes do not start at the same moment, are slow at first, and close the
+     * connections with which they have found the cluster. So an attempt that ends without a refusal is routine for the
+     * first 30 seconds.
+     */
+    void ended(String who, boolean established, DisconnectReason reason, String text, long now) {
         if (firstEndedAt == null) {
             firstEndedAt = now;
         }
-        boolean unanswered = !established && (level(reason) == Level.INFO || reason == DisconnectReason.HANDSHAKE_TIMEOUT);
-boolean early = unanswered && now - firstEndedAt < PAUSE_NANOS;
+        boolean unanswered =
+                !established && (level(reason) == Level.INFO || reason == DisconnectReason.HANDSHAKE_TIMEOUT);
+        boolean early = unanswered && now - firstEndedAt < PAUSE_NANOS;
         write(
                 early ? Level.DEBUG : level(reason),
                 reason.label(),

@@ -451,7 +451,7 @@ public final class NioTransport implements Transport {
                 }
                 dialler.failed(dial, reason);
             }
-            log.ended(link.remote(), peer != null, reason, text, table.now);
+            log.ended(link.remote(), established, reason, text, table.now);
         }
     }
 }

@@ -21,7 +21,8 @@ class ByteDiffTest {
     /** Checks that the differences yield the target, and returns their size. */
     private static int roundTrip(byte[] source, byte[] target) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new ByteDiff(source).encode(Arrays.copyOf(target, target.length + 50), target.length, new DataOutputStream(out));
+        new ByteDiff(source)
+                .encode(Arrays.copyOf(target, target.length + 50), target.length, new DataOutputStream(out));
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(out.toByteArray()));
         assertArrayEquals(target, ByteDiff.decode(source, target.length, in));
         return out.size();

@@ -24,7 +24,8 @@ class SnapshotDeltasTest {
     private static final String FILE = "snap/00000001.delta";
 
     /** The delta at the index 20, as version 1 has written it. */
-    private static final String RECORDED = "RECORDEDHEX";
+    private static final String RECORDED = "1f8b08000000000000ff636480002e28cd68ead22e00658bc0c480989f114c81859980"
+            + "44c43c93db0c8c822d0c30c0285885640c120000590a221e62000000";
 
     private CrashDevice disk = new CrashDevice();
 
@@ -49,13 +50,13 @@ class SnapshotDeltasTest {
     }
 
     private void save(long index, long spent) {
-        commit(new SnapshotDeltas(disk, open()).write(1, mark(index), spent), state(index));
+        commit(new SnapshotDeltas(open()).write(1, mark(index), spent), state(index));
     }
 
     /** Starts as a node would, checks the newest snapshot, and returns its index. */
     private long recover() {
         SnapshotStore store = open();
-        new SnapshotDeltas(disk, store).recover((group, entry) -> true);
+        new SnapshotDeltas(store).recover((group, entry) -> true);
         SnapshotMark newest = store.marks(1).getFirst();
         assertEquals(mark(newest.last().index()), newest);
         assertArrayEquals(state(newest.last().index()), Snapshots.read(store, 1, newest));
@@ -66,7 +67,6 @@ class SnapshotDeltasTest {
     @Test
     void aDeltaIsSmallAndBecomesASnapshotAtTheStart() {
         save(20, 0);
-        System.out.println("HEX " + HexFormat.of().formatHex(disk.bytes(FILE)));
         assertTrue(disk.bytes(FILE).length < 200);
         assertEquals(List.of(mark(10)), open().marks(1));
         assertEquals(20, recover());
@@ -114,7 +114,7 @@ class SnapshotDeltasTest {
     @Test
     void aDeltaBeyondTheLogIsDiscarded() {
         save(20, 0);
-        new SnapshotDeltas(disk, open()).recover((group, entry) -> entry.index() < 20);
+        new SnapshotDeltas(open()).recover((group, entry) -> entry.index() < 20);
         assertEquals(10, recover());
     }
 

@@ -8,17 +8,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LinkLogTest {
-@Test
-void aStartReportsALostConnectionButNoAbandonedAttempt() {
-try (LogLines lines = new LogLines("io.muster.transport")) {
-LinkLog log = new LinkLog("n1");
-log.ended("probed-peer", false, DisconnectReason.STOPPING, "stopping", 0);
-log.ended("probed-peer", false, DisconnectReason.RESET, "reset", 0);
-log.ended("lost-peer", true, DisconnectReason.RESET, "reset", 0);
-assertEquals(List.of(), lines.with("probed-peer"));
-assertEquals(1, lines.with("lost-peer").size());
-}
-}
+    @Test
+    void aStartReportsALostConnectionButNoAbandonedAttempt() {
+        try (LogLines lines = new LogLines("io.muster.transport")) {
+            LinkLog log = new LinkLog("n1");
+            log.ended("probed-peer", false, DisconnectReason.STOPPING, "stopping", 0);
+            log.ended("probed-peer", false, DisconnectReason.RESET, "reset", 0);
+            log.ended("lost-peer", true, DisconnectReason.RESET, "reset", 0);
+            assertEquals(List.of(), lines.with("probed-peer"));
+            assertEquals(1, lines.with("lost-peer").size());
+        }
+    }
 
     @Test
     void aSlowHandshakeIsReportedOnlyAfterTheStartAndARefusalAtOnce() {

@@ -1,12 +1,12 @@
 package io.muster.bench.compare;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.HdrHistogram.Histogram;
@@ -33,12 +33,16 @@ class MethodTest {
     }
 
     @Test
-void thePublishedPictureShowsThePublishedSamples() throws IOException {
-Path site = Path.of("../src/site");
-assertEquals(Files.readAllLines(site.resolve("benchmark.svg")), LatencyChart.draw(Files.readAllLines(site.resolve("benchmark.csv"))).lines().toList());
-}
+    void thePublishedPictureShowsThePublishedSamples() throws IOException {
+        Path site = Path.of("../src/site");
+        assertEquals(
+                Files.readAllLines(site.resolve("benchmark.svg")),
+                LatencyChart.draw(Files.readAllLines(site.resolve("benchmark.csv")))
+                        .lines()
+                        .toList());
+    }
 
-@Test
+    @Test
     void aSecondIsSlowByTheRequestsOfAllNodes() {
         Arrivals one = seen(new Arrivals.Second(100, 2), new Arrivals.Second(100, 2));
         Arrivals other = seen(new Arrivals.Second(100, 0), new Arrivals.Second(100, 1));

@@ -21,8 +21,8 @@ public final class TickClock {
     private static final long TICK_NANOS = Duration.ofMillis(10).toNanos();
     private static final int TICKS_A_HEARTBEAT_MIN = 5;
 
-/** The most ticks from one iteration of an idle event loop to the next. */
-public static final int IDLE_TICKS_MAX = 5;
+    /** The most ticks from one iteration of an idle event loop to the next. */
+    public static final int IDLE_TICKS_MAX = 5;
 
     /**
      * How long a voter refuses to grant votes after the leader has requested a read lease in a heartbeat. The leader
@@ -34,14 +34,15 @@ public static final int IDLE_TICKS_MAX = 5;
     private final long startNanos;
     private final long tickNanos;
     private final long electionTicks;
-private final int idleTicks;
+    private final int idleTicks;
 
     public TickClock(long startNanos, MusterConfig.Timing timing) {
         this.startNanos = startNanos;
         this.tickNanos =
                 Math.max(1, Math.min(TICK_NANOS, timing.heartbeatInterval().toNanos() / TICKS_A_HEARTBEAT_MIN));
         this.electionTicks = ticks(timing.electionTimeout().toNanos());
-this.idleTicks = Math.clamp(ticks(timing.heartbeatInterval().toNanos()) / TICKS_A_HEARTBEAT_MIN, 1, IDLE_TICKS_MAX);
+        this.idleTicks =
+                Math.clamp(ticks(timing.heartbeatInterval().toNanos()) / TICKS_A_HEARTBEAT_MIN, 1, IDLE_TICKS_MAX);
     }
 
     /**
@@ -60,13 +61,15 @@ this.idleTicks = Math.clamp(ticks(timing.heartbeatInterval().toNanos()) / TICKS_
     }
 
     /**
- * Returns how long the event loop may sleep from the monotonic time {@code nanos}, if no work is due before the tick {@code due}. The sleep ends with the start of a tick. It lasts at most a fifth of a heartbeat interval, because the node has periodic work.
- */
-public long sleepNanos(long nanos, long due) {
-long tick = tickAt(nanos);
-long periodic = (tick / idleTicks + 1) * idleTicks;
-return (Math.clamp(due, tick + 1, periodic) - tick) * tickNanos - age(tick, nanos);
-}
+     * Returns how long the event loop may sleep from the monotonic time {@code nanos}, if no work is due before the
+     * tick {@code due}. The sleep ends with the start of a tick. It lasts at most a fifth of a heartbeat interval,
+     * because the node has periodic work.
+     */
+    public long sleepNanos(long nanos, long due) {
+        long tick = tickAt(nanos);
+        long periodic = (tick / idleTicks + 1) * idleTicks;
+        return (Math.clamp(due, tick + 1, periodic) - tick) * tickNanos - age(tick, nanos);
+    }
 
     /** Returns the monotonic time, in nanoseconds, at which the Raft timer tick with the given number begins. */
     public long startOf(long tick) {

@@ -99,10 +99,10 @@ final class GroupScheduler {
     /**
      * Delivers a timer tick to each group whose next deadline has arrived. A few other groups also receive the tick,
      * chosen round-robin, so that idle groups can do their periodic maintenance.
- *
- * @param elapsed the number of ticks that this one stands for
- */
-void tick(long tick, int elapsed) {
+     *
+     * @param elapsed the number of ticks that this one stands for
+     */
+    void tick(long tick, int elapsed) {
         mergeAdded();
         int turns = elapsed * (1 + groups.length / ROUND);
         for (int i = 0; i < groups.length; i++) {
@@ -115,13 +115,15 @@ void tick(long tick, int elapsed) {
     }
 
     /** Returns the first tick at which a group must run. */
-long due() {
-long first = busy.isEmpty() && added.isEmpty() ? Long.MAX_VALUE : 0;
-for (long each : due) { first = Math.min(first, each); }
-return first;
-}
+    long due() {
+        long first = busy.isEmpty() && added.isEmpty() ? Long.MAX_VALUE : 0;
+        for (long each : due) {
+            first = Math.min(first, each);
+        }
+        return first;
+    }
 
-/** Schedules a call of {@link GroupDriver#finish} for the group at the end of the current event loop iteration. */
+    /** Schedules a call of {@link GroupDriver#finish} for the group at the end of the current event loop iteration. */
     void busy(GroupDriver group) {
         busy.add(group);
     }

@@ -75,9 +75,10 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
      */
     public interface Supervisor {
         /**
- * Called on the event loop to run the node's periodic work. An idle loop skips ticks, so the call stands for {@code elapsed} of them, at most {@link TickClock#IDLE_TICKS_MAX}.
- */
-void ticked(long nowNanos, int elapsed);
+         * Called on the event loop to run the node's periodic work. An idle loop skips ticks, so the call stands for
+         * {@code elapsed} of them, at most {@link TickClock#IDLE_TICKS_MAX}.
+         */
+        void ticked(long nowNanos, int elapsed);
 
         /**
          * Returns whether the event loop may process messages from a peer. Messages from a new peer must wait until
@@ -135,8 +136,10 @@ void ticked(long nowNanos, int elapsed);
     private long tick;
     private long now;
     private long term;
-/** Whether anything but heartbeats has happened in this tick. The periodic work may have to act on it at the next. */
-private boolean active;
+    /**
+     * Whether anything but heartbeats has happened in this tick. The periodic work may have to act on it at the next.
+     */
+    private boolean active;
 
     public NodeLoop(
             Transport transport,
@@ -223,7 +226,7 @@ private boolean active;
         }
         for (int i = 0; i < arrived.size(); i++) {
             Arrival arrival = arrived.get(i);
-active |= !isHeartbeat(arrival);
+            active |= !isHeartbeat(arrival);
             if (supervisor.mayProcessMessages(arrival.peer())) {
                 handle(arrival);
             } else if (held.size() < HELD_MAX || !(arrival instanceof Arrival.RaftMessage)) {
@@ -235,10 +238,11 @@ active |= !isHeartbeat(arrival);
     }
 
     private static boolean isHeartbeat(Arrival arrival) {
-return arrival instanceof Arrival.RaftMessage(Message message) && (message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply);
-}
+        return arrival instanceof Arrival.RaftMessage(Message message)
+                && (message instanceof Message.Heartbeat || message instanceof Message.HeartbeatReply);
+    }
 
-private void tick(long nowNanos) {
+    private void tick(long nowNanos) {
         long next = clock.tickAt(nowNanos);
         if (next != tick) {
             long before = tick;
@@ -247,8 +251,9 @@ private void tick(long nowNanos) {
                 groups.forEach(group -> group.onPause(before));
             }
             int elapsed = Math.clamp(next - before, 1, TickClock.IDLE_TICKS_MAX);
-active = false;
-supervisor.ticked(nowNanos, elapsed); groups.tick(tick, elapsed);
+            active = false;
+            supervisor.ticked(nowNanos, elapsed);
+            groups.tick(tick, elapsed);
         }
     }
 

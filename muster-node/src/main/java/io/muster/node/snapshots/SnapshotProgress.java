@@ -26,10 +26,8 @@ public final class SnapshotProgress {
     public volatile long retain;
     /** Size of the latest snapshot in bytes. */
     public volatile long size;
-/** The last index that a delta of the group has covered, or -1. */
-public volatile long deltaIndex = -1;
-/** The bytes of all deltas since the latest snapshot. */
-volatile long deltaBytes;
+    /** The bytes of all deltas since the latest snapshot. */
+    volatile long deltaBytes;
     /** Whether the group's latest snapshot is still being written or synced by the snapshot thread. */
     public volatile boolean underway;
     /** The cause of the last failed snapshot, kept for the caller that requested it; null if there is none. */
@@ -49,15 +47,14 @@ volatile long deltaBytes;
     }
 
     /** Ends a save that has stored a delta of the given size. The replica is not told, so the log keeps its entries. */
-void onDelta(SnapshotMark mark, int bytes) {
-long before = deltaBytes;
-deltaBytes = before + bytes;
-deltaIndex = mark.last().index();
-metrics.snapshotTaken(bytes);
-end();
-}
+    void onDelta(int bytes) {
+        long before = deltaBytes;
+        deltaBytes = before + bytes;
+        metrics.snapshotTaken(bytes);
+        end();
+    }
 
-/**
+    /**
      * Marks the group's snapshot as no longer in progress, and records the time. Called when the snapshot is on disk or
      * writing it was abandoned. Thread-safe.
      */

@@ -10,6 +10,8 @@ import io.muster.spi.StateWriter;
 import io.muster.wire.Call;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task from the event loop or an applier for the snapshot thread.
@@ -103,23 +105,25 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
         public final SnapshotMark mark;
         public final SnapshotProgress progress;
         final StateWriter state;
-/** Whether a delta will do, because only the next start needs this state. */
-final boolean idle;
+        /** Whether a delta will do, because only the next start needs this state. */
+        final boolean idle;
 
-public Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
-this(group, mark, progress, state, false);
-}
+        public Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
+            this(group, mark, progress, state, false);
+        }
 
-private Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state, boolean idle) {
+        private Save(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state, boolean idle) {
             this.group = group;
             this.mark = mark;
             this.progress = progress;
-            this.state = state; this.idle = idle; }
+            this.state = state;
+            this.idle = idle;
+        }
 
-/** Creates the task for the state of an idle group. */
-public static Save ofIdle(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
-return new Save(group, mark, progress, state, true);
-}
+        /** Creates the task for the state of an idle group. */
+        public static Save ofIdle(int group, SnapshotMark mark, SnapshotProgress progress, StateWriter state) {
+            return new Save(group, mark, progress, state, true);
+        }
     }
 
     /** A request to sync and commit a snapshot file whose content has already been written. */
@@ -134,6 +138,16 @@ return new Save(group, mark, progress, state, true);
             this.mark = mark;
             this.progress = progress;
             this.written = written;
+        }
+    }
+
+    /** A request to delete a group's delta durably, after the saves that are under way. */
+    public static final class DiscardDelta extends SnapshotTask {
+        final int group;
+        public final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+
+        public DiscardDelta(int group) {
+            this.group = group;
         }
     }
 

@@ -1,8 +1,5 @@
 package io.muster.node.snapshots;
 
-import io.muster.snapshot.DeltaWriter;
-import io.muster.snapshot.SnapshotDeltas;
-import io.muster.log.LogDevice;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.duty.Duty;
@@ -11,7 +8,9 @@ import io.muster.duty.WakeSignal;
 import io.muster.log.NoSpaceException;
 import io.muster.node.env.NodeLogger;
 import io.muster.raft.SnapshotMark;
+import io.muster.snapshot.DeltaWriter;
 import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.snapshot.SnapshotDeltas;
 import io.muster.snapshot.SnapshotDownload.Pace;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
@@ -87,7 +86,7 @@ public final class SnapshotWorker implements Duty {
     private static final long QUIET_NANOS = 60_000_000_000L;
 
     private final SnapshotStore store;
-private final SnapshotDeltas deltas;
+    private final SnapshotDeltas deltas;
     private final SnapshotSender source;
     private final SnapshotSourceSelector search;
     private final Pace pace;
@@ -111,9 +110,9 @@ private final SnapshotDeltas deltas;
      * @param seed the initial value of the counter that gives each download its id. The value differs for each start of
      *     the node, so that a late chunk from before a restart is not mistaken for part of a new download.
      */
-    public SnapshotWorker(SnapshotStore store, LogDevice files, Pace pace, long seed, Outlets out) {
+    public SnapshotWorker(SnapshotStore store, Pace pace, long seed, Outlets out) {
         this.store = store;
-this.deltas = new SnapshotDeltas(files, store);
+        this.deltas = new SnapshotDeltas(store);
         this.source = new SnapshotSender(store);
         this.search = new SnapshotSourceSelector(pace.timeoutNanos() / 10);
         this.pace = pace;
@@ -174,7 +173,9 @@ this.deltas = new SnapshotDeltas(files, store);
             case SnapshotTask.Save save -> {
                 try {
                     // This save may cancel a download, and then only a snapshot can take its place.
-SnapshotWriter writer = save.idle && !offers.containsKey(save.group) ? deltas.write(save.group, save.mark, save.progress.deltaBytes) : store.write(save.group, save.mark);
+                    SnapshotWriter writer = save.idle && !offers.containsKey(save.group)
+                            ? deltas.write(save.group, save.mark, save.progress.deltaBytes)
+                            : store.write(save.group, save.mark);
                     finish(save.group, save.mark, save.progress, writer, save.state);
                 } catch (NoSpaceException e) {
                     rethrowUnlessDiskFull(e);
@@ -184,6 +185,10 @@ SnapshotWriter writer = save.idle && !offers.containsKey(save.group) ? deltas.wr
             case SnapshotTask.Forget gone -> {
                 forget(gone.group);
                 gone.then.run();
+            }
+            case SnapshotTask.DiscardDelta discard -> {
+                deltas.discard(discard.group);
+                discard.done.complete(null);
             }
             case SnapshotTask.Head head -> write(head.group, head.mark);
             case SnapshotTask.Finish finish ->
@@ -233,7 +238,7 @@ SnapshotWriter writer = save.idle && !offers.containsKey(save.group) ? deltas.wr
         search.forget(group);
         source.forget(group);
         deltas.forget(group);
-store.forget(group);
+        store.forget(group);
     }
 
     private void finish(
@@ -244,11 +249,11 @@ store.forget(group);
             cancelObsoleteFetch(group, mark);
             writer.commit();
             if (writer instanceof DeltaWriter delta && delta.deltaBytes() > 0) {
-progress.onDelta(mark, delta.deltaBytes());
-return;
-}
-progress.deltaBytes = 0;
-progress.metrics.snapshotTaken(progress.size);
+                progress.onDelta(delta.deltaBytes());
+                return;
+            }
+            progress.deltaBytes = 0;
+            progress.metrics.snapshotTaken(progress.size);
             progress.metrics.observer().snapshotTaken(group, mark.last().index(), progress.size);
             progress.listener.accept(null);
             progress.tail = mark;
@@ -257,8 +262,11 @@ progress.metrics.snapshotTaken(progress.size);
             progress.end();
             out.taken(group, mark, retain);
         } catch (IOException | RuntimeException e) {
-            discard(writer); notTaken(group, mark, progress, e); return; }
-deltas.forget(group);
+            discard(writer);
+            notTaken(group, mark, progress, e);
+            return;
+        }
+        deltas.forget(group);
     }
 
     /**
@@ -296,8 +304,8 @@ deltas.forget(group);
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress progress, Exception why) {
         progress.listener.accept(why);
         progress.failure = why;
-// Only a snapshot ends the reports of this failure, so the next save must not be a delta.
-progress.deltaBytes = Long.MAX_VALUE;
+        // Only a snapshot ends the reports of this failure, so the next save must not be a delta.
+        progress.deltaBytes = Long.MAX_VALUE;
         progress.end();
         progress.metrics.snapshotFailed();
         progress.metrics.observer().snapshotFailed(group, why);

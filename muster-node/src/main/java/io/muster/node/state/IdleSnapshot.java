@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Takes a snapshot of a group with releases as soon as the group is idle, if its state is small. After a crash, changed
  * code can take over only the writes that a snapshot covers.
  *
- * <p>Such a snapshot does not compact the log, so a member that is away can still get every entry. The snapshot thread may therefore store it as a {@linkplain io.muster.snapshot.SnapshotDeltas delta}.
+ * <p>Such a snapshot does not compact the log, so a member that is away can still get every entry. The snapshot thread
+ * may therefore store it as a {@linkplain io.muster.snapshot.SnapshotDeltas delta}.
  */
 @ConfinedTo("apply")
 final class IdleSnapshot {
@@ -51,8 +52,8 @@ final class IdleSnapshot {
         }
         unsaved = false;
         long lastCommand = state.state().releases().lastCommand();
-        boolean saved = progress.deltaIndex >= lastCommand || store.marks(group).stream().anyMatch(mark -> mark.last().index() >= lastCommand);
-StateWriter frozen = saved ? null : freeze(state);
+        boolean saved = store.marks(group).stream().anyMatch(mark -> mark.last().index() >= lastCommand);
+        StateWriter frozen = saved ? null : freeze(state);
         if (frozen == null) {
             return null;
         }

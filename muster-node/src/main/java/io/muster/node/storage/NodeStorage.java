@@ -1,6 +1,5 @@
 package io.muster.node.storage;
 
-import io.muster.snapshot.SnapshotDeltas;
 import io.muster.ConfigKeys;
 import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
@@ -32,6 +31,7 @@ import io.muster.raft.Membership;
 import io.muster.raft.Restored;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotDamagedException;
+import io.muster.snapshot.SnapshotDeltas;
 import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
@@ -285,10 +285,8 @@ public record NodeStorage(
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
             directory.metadata.write(next.ofWitness(witness));
-            new SnapshotDeltas(device, snapshots).recover((group, entry) -> log.restored(group).terms().holds(entry));
-Runnable release = closing(snapshots, directory.release);
             NodeStorage opened = new NodeStorage(
-                    release,
+                    closing(snapshots, directory.release),
                     device,
                     log,
                     inForce,
@@ -296,6 +294,7 @@ Runnable release = closing(snapshots, directory.release);
                     snapshots,
                     known.orElse(null),
                     directory.supervise());
+            new SnapshotDeltas(snapshots).recover(opened::isLogged);
             opened.requireIntact(groups, directory.opener.config().storage().retired());
             custom.ifPresent(apart -> markCustomSnapshots(device));
             return opened;
@@ -306,6 +305,10 @@ Runnable release = closing(snapshots, directory.release);
             log.close();
             throw e;
         }
+    }
+
+    private boolean isLogged(int group, EntryId entry) {
+        return log.restored(group).terms().holds(entry);
     }
 
     private static boolean isEmpty(LogStore log) {

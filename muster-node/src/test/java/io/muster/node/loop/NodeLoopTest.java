@@ -1,9 +1,9 @@
 package io.muster.node.loop;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.muster.node.fixture.PlainGroupContext.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.CommandId;
 import io.muster.Consistency;
@@ -72,12 +72,12 @@ class NodeLoopTest {
     /** A transport whose poll advances the clock and then delivers a new message. */
     private final class PausingTransport implements Transport {
         private long sleeps;
-private long timeout;
+        private long timeout;
 
         @Override
         public void poll(long timeoutNanos, Receiver receiver) {
             timeout = timeoutNanos;
-if (sleeps > 0) {
+            if (sleeps > 0) {
                 groupContext.now += sleeps;
                 sleeps = 0;
                 receiver.onMessage(new Message.Heartbeat(1, 2, 1, 1, 1, 0, 0, true, false));
@@ -160,31 +160,31 @@ if (sleeps > 0) {
     }
 
     @Test
-void anIdleLoopSkipsTicksUnlessSomethingHasJustHappened() {
-groupContext.now = clock.startOf(10);
-runIteration();
-assertEquals(50 * MILLI, transport.timeout);
-loop.onConnected(2);
-runIteration();
-assertEquals(10 * MILLI, transport.timeout);
-groupContext.now = clock.startOf(20);
-runIteration();
-assertEquals(50 * MILLI, transport.timeout);
-}
+    void anIdleLoopSkipsTicksUnlessSomethingHasJustHappened() {
+        groupContext.now = clock.startOf(10);
+        runIteration();
+        assertEquals(20 * MILLI, transport.timeout);
+        loop.onConnected(2);
+        runIteration();
+        assertEquals(10 * MILLI, transport.timeout);
+        groupContext.now = clock.startOf(20);
+        runIteration();
+        assertEquals(20 * MILLI, transport.timeout);
+    }
 
-@Test
-void anIdleLoopWakesForEachDeadlineOfAGroup() {
-GroupDriver driver = new GroupDriver(groupContext.groupContext(1, 2, 3), loop);
-loop.add(driver);
-for (int i = 0; i < 1_000; i++) {
-runIteration();
-long due = Math.max(driver.due(), loop.tick() + 1);
-groupContext.now += transport.timeout;
-assertTrue(clock.tickAt(groupContext.now) <= due);
-}
-}
+    @Test
+    void anIdleLoopWakesForEachDeadlineOfAGroup() {
+        GroupDriver driver = new GroupDriver(groupContext.groupContext(1, 2, 3), loop);
+        loop.add(driver);
+        for (int i = 0; i < 1_000; i++) {
+            runIteration();
+            long due = Math.max(driver.due(), loop.tick() + 1);
+            groupContext.now += transport.timeout;
+            assertTrue(clock.tickAt(groupContext.now) <= due);
+        }
+    }
 
-/** An entry for a group that the log has forgotten would stop the whole node. */
+    /** An entry for a group that the log has forgotten would stop the whole node. */
     @Test
     void adminRequestForADeletedGroupIsRefused() {
         GroupContext group = groupContext.groupContext(1);

@@ -215,7 +215,7 @@ class SnapshotSourceSelectorTest extends SnapshotWorkers {
         Snapshots.take(leader.store, 1, 100, 1000);
         Snapshots.take(other.store, 1, 100, 1000);
         Pace rare = new Pace(Snapshots.CHUNK, 4, 10, 5_000 * MILLI);
-        follower.snapshotWorker = new SnapshotWorker(follower.store, follower.disk, rare, 77L << 32, follower);
+        follower.snapshotWorker = new SnapshotWorker(follower.store, rare, 77L << 32, follower);
         follower.offer(leader, 1, mark, other);
         run(200_000);
         assertEquals(List.of("fetched 1/100"), follower.reports);

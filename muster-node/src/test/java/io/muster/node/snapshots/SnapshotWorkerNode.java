@@ -31,13 +31,13 @@ final class SnapshotWorkerNode implements SnapshotWorker.Outlets {
         this.pace = pace;
         this.wire = wire;
         this.store = Snapshots.open(disk);
-        this.snapshotWorker = new SnapshotWorker(store, disk, pace, key << 32, this);
+        this.snapshotWorker = new SnapshotWorker(store, pace, key << 32, this);
     }
 
     /** Simulates a restart on the same disk. */
     void restart(long seed) {
         store = Snapshots.open(disk);
-        snapshotWorker = new SnapshotWorker(store, disk, pace, seed << 32, this);
+        snapshotWorker = new SnapshotWorker(store, pace, seed << 32, this);
     }
 
     void offer(SnapshotWorkerNode from, int group, SnapshotMark mark, SnapshotWorkerNode... followers) {

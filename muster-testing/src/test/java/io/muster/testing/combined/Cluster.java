@@ -69,7 +69,9 @@ final class Cluster implements AutoCloseable {
                     if (sim != null) {
                         // The fault of a disk ends with its process.
                         machine(id).disk().repair();
-if (machine(id).disk().list("snap").stream().anyMatch(name -> name.endsWith(".delta"))) { run.coverage.count("starts with a delta"); }
+                        if (machine(id).disk().list("snap").stream().anyMatch(name -> name.endsWith(".delta"))) {
+                            run.coverage.count("starts with a delta");
+                        }
                     }
                     return groups;
                 })

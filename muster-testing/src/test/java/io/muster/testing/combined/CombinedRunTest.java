@@ -22,7 +22,7 @@ class CombinedRunTest {
             "faults after CHANGES",
             "faults after REPLAY",
             "loaded changes",
-"starts with a delta",
+            "starts with a delta",
             "replays by another build",
             "faults after SEAL",
             "faults after STOP",

@@ -3,6 +3,7 @@ package io.muster.testing.release;
 import static io.muster.testing.release.JournalCluster.GROUP;
 import static io.muster.testing.release.JournalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,9 +36,13 @@ class FailedWriteScenarioTest {
     private String other;
 
     private void start(Map<String, String> properties) {
+        start(properties, 0);
+    }
+
+    private void start(Map<String, String> properties, int padding) {
         Map<String, String> all = new TreeMap<>(Map.of("muster.release", "off"));
         all.putAll(properties);
-        cluster = new JournalCluster(7, 3, 0, all);
+        cluster = new JournalCluster(7, 3, padding, all);
         cluster.awaitReady();
         ALL.forEach(id -> cluster.sim.await(cluster.write(id)));
         leader = cluster.sim.leader(GROUP);
@@ -264,6 +269,34 @@ class FailedWriteScenarioTest {
         cluster.forget(bad);
         cluster.sim.restart(leader);
         assertHistory(bad, false);
+    }
+
+    @Test
+    void aDeltaWithAVoidedWriteIsGoneBeforeTheReplicaGoesOn() {
+        start(Map.of("muster.release", "auto"), Journal.FROZEN_PADDING);
+        cluster.sim.runFor(Duration.ofSeconds(5));
+        cluster.administration(leader).snapshot(GROUP, TIMEOUT);
+        long bad = cluster.overflowingOn(id -> !id.equals(leader));
+        cluster.sim.await(cluster.repeat(leader, bad));
+        cluster.sim.partition(leader);
+        long index = awaitOperator(follower, "does not answer");
+        cluster.administration(follower).voidWrite(GROUP, index, TIMEOUT.multipliedBy(2));
+        cluster.forget(bad);
+        assertTrue(hasDelta(leader));
+
+        long decided = cluster.sim.node(follower).glance(GROUP).commitIndex();
+        cluster.sim.heal();
+        cluster.await(
+                "the rebuild", () -> cluster.sim.node(leader).glance(GROUP).appliedIndex() >= decided);
+        cluster.sim.crash(leader);
+        assertFalse(hasDelta(leader));
+        cluster.sim.restart(leader);
+        assertHistory(bad, false);
+    }
+
+    private boolean hasDelta(String id) {
+        return cluster.sim.world().node(ALL.indexOf(id)).disk().list("snap").stream()
+                .anyMatch(name -> name.endsWith(".delta"));
     }
 
     @Test

@@ -1,9 +1,5 @@
 package io.muster.testing.release;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.HashSet;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,13 +8,17 @@ import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One node with a state of 300 kB, which is written now and then. */
 @Tag("slow")
@@ -28,9 +28,11 @@ class IdleSnapshotTest {
     static final class Text implements StateMachine<String, Integer> {
         String text = "";
 
-private final transient String version;
+        private final transient String version;
 
-Text(String version) { this.version = version; }
+        Text(String version) {
+            this.version = version;
+        }
 
         @Override
         public Integer apply(String more, ApplyContext context) {
@@ -45,10 +47,10 @@ Text(String version) { this.version = version; }
     }
 
     private final SplittableRandom random = new SplittableRandom(1);
-private String version = "1";
-private int length;
+    private String version = "1";
+    private int length;
 
-private final SimNodes sim = SimNodes.builder(5)
+    private final SimNodes sim = SimNodes.builder(5)
             .nodes(1)
             .property("muster.release", "auto")
             .groups(id -> Map.of(GROUP, TypedStateMachine.of(new Text(version))))
@@ -69,51 +71,52 @@ private final SimNodes sim = SimNodes.builder(5)
     }
 
     /** Writes some random letters, and then waits. */
-private void write(int letters, int millis) {
-String text = random.ints(letters, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
-length = (Integer) sim.await(sim.node("n1").group(GROUP).writeAsync(text, Duration.ofSeconds(10)));
-sim.runFor(Duration.ofMillis(millis));
-}
+    private void write(int letters, int millis) {
+        String text =
+                random.ints(letters, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
+        length = (Integer) sim.await(sim.node("n1").group(GROUP).writeAsync(text, Duration.ofSeconds(10)));
+        sim.runFor(Duration.ofMillis(millis));
+    }
 
-private long savedBytes() {
-return sim.node("n1").metrics().get("muster_snapshot_bytes_total");
-}
+    private long savedBytes() {
+        return sim.node("n1").metrics().get("muster_snapshot_bytes_total");
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {2_500, 3_000, 10_000})
-void smallWritesAreAllSavedAndCostLittleAtAnyPace(int millis) {
-long first = savedBytes();
-for (int i = 0; i < 30; i++) {
-long before = savedBytes();
-write(10, millis);
-assertTrue(savedBytes() > before);
-}
-long bytes = savedBytes() - first;
-assertTrue(bytes < 30 * 1_000, () -> bytes + " bytes");
-}
+    @ParameterizedTest
+    @ValueSource(ints = {2_500, 3_000, 10_000})
+    void smallWritesAreAllSavedAndCostLittleAtAnyPace(int millis) {
+        long first = savedBytes();
+        for (int i = 0; i < 30; i++) {
+            long before = savedBytes();
+            write(10, millis);
+            assertTrue(savedBytes() > before);
+        }
+        long bytes = savedBytes() - first;
+        assertTrue(bytes < 30 * 1_000, () -> bytes + " bytes");
+    }
 
-@Test
-void writesThatAddUpLeadToSnapshots() {
-Set<Long> indexes = new HashSet<>();
-for (int i = 0; i < 60; i++) {
-write(1_000, 3_000);
-indexes.add(sim.node("n1").glance(GROUP).snapshotIndex());
-}
-assertEquals(2, indexes.size());
-}
+    @Test
+    void writesThatAddUpLeadToSnapshots() {
+        Set<Long> indexes = new HashSet<>();
+        for (int i = 0; i < 60; i++) {
+            write(1_000, 3_000);
+            indexes.add(sim.node("n1").glance(GROUP).snapshotIndex());
+        }
+        assertEquals(2, indexes.size());
+    }
 
-@Test
-void changedCodeTakesOverAfterACrash() {
-long snapshot = sim.node("n1").glance(GROUP).snapshotIndex();
-write(10, 3_000);
-write(10, 3_000);
-assertEquals(snapshot, sim.node("n1").glance(GROUP).snapshotIndex(), "the log must keep these writes");
-int before = length;
-sim.crash("n1");
-version = "2";
-sim.restart("n1");
-sim.runFor(Duration.ofSeconds(10));
-write(1, 1);
-assertEquals(before + 2, length);
-}
+    @Test
+    void changedCodeTakesOverAfterACrash() {
+        long snapshot = sim.node("n1").glance(GROUP).snapshotIndex();
+        write(10, 3_000);
+        write(10, 3_000);
+        assertEquals(snapshot, sim.node("n1").glance(GROUP).snapshotIndex(), "the log must keep these writes");
+        int before = length;
+        sim.crash("n1");
+        version = "2";
+        sim.restart("n1");
+        sim.runFor(Duration.ofSeconds(10));
+        write(1, 1);
+        assertEquals(before + 2, length);
+    }
 }

@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.release.ApplicationCode;
 import io.muster.release.PortableQuery;
 import io.muster.spi.CommandHandler;
+import io.muster.spi.StateWriter;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -19,6 +20,9 @@ import java.util.function.LongPredicate;
 
 /** A state that lists every write with the build that applied it, so that a test can tell which history it is. */
 final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.Provider {
+
+    /** The padding of a journal that is saved in the background, and as a delta when it is idle. */
+    static final int FROZEN_PADDING = 70_001;
 
     record Line(long write, Build build, long hash) {}
 
@@ -125,6 +129,16 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
             out.writeLong(line.hash);
         }
         out.write(new byte[padding]);
+    }
+
+    @Override
+    public StateWriter freeze() {
+        if (padding != FROZEN_PADDING) {
+            return null;
+        }
+        Journal copy = new Journal(build, padding);
+        copy.lines.addAll(lines);
+        return copy::save;
     }
 
     @Override
