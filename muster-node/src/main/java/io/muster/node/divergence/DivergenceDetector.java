@@ -245,7 +245,7 @@ public final class DivergenceDetector {
                 && repair == null
                 && state.isComparable()
                 && rounds.isNoticed(context.now())
-                && rounds.onMarker(leads())) {
+                && rounds.onMarker(leads(), isSettled() && majorities.isOutvoted())) {
             publish(history.takeForRound());
             updateRounds();
         }
