@@ -321,7 +321,6 @@ public final class LargeMap<K extends @Nullable Object, V extends @Nullable Obje
         }
     }
 
-    /** A map entry that supports {@code setValue}. */
     private final class Cell implements Entry<K, V> {
         private final int part;
         private final Entry<K, V> entry;

@@ -25,8 +25,11 @@ public interface CommandHandler {
             return new byte[0];
         }
 
-        // Returns only the unused type number 0. An empty set would mean that the supported types are undeclared, so
-        // the leader would skip its compatibility check.
+        /*
+         * Tells peers that this handler supports no command types, by returning only the unused type number 0. An empty
+         * set would not do: it means that the supported types are undeclared, so the leader would skip its
+         * compatibility check.
+         */
         @Override
         public Set<Integer> commands() {
             return Set.of(0);
