@@ -17,7 +17,6 @@
   <properties>
     <module.name>io.muster.service</module.name>
     <test.jvms>2</test.jvms>
-    <!-- The version in Quarkus 3.33. -->
     <agroal.version>3.2.1</agroal.version>
     <hikari.version>7.1.0</hikari.version>
     <mariadb.version>4.0.0</mariadb.version>

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * An event in a group, as observed by this node. Events are delivered in order, outside the event loop. A slow listener
- * delays other listeners but never the node. Later releases may add events, so give a switch over them a default.
+ * delays other listeners but never the node. Later versions may add events, so give a switch over them a default.
  */
 public sealed interface ClusterEvent {
     /** {@return the name of the group that the event belongs to} */

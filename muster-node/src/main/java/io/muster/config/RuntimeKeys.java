@@ -93,9 +93,8 @@ public final class RuntimeKeys {
     public static final ConfigKey<Integer> IDEMPOTENCY_MAX = KEYS.integer("muster.idempotency.max", 1, 10_000_000)
             .component(config -> config.sessions().idempotencyMax())
             .byDefault(String.valueOf(IDEMPOTENCY_MAX_DEFAULT))
-            .describe("Has no effect unless it is set, not even the default: a group then keeps every key for the whole"
-                    + " window. If it is set, also to 1000000, a group with that many keys forgets the oldest, whose"
-                    + " writes can then be applied twice.");
+            .describe("If it is not set, a group keeps every key for the whole window. If it is set, a group"
+                    + " with that many keys forgets the oldest, whose writes can then be applied twice.");
 
     public static final ConfigKey<Optional<Long>> IDEMPOTENCY_MAX_BYTES = KEYS.size(
                     "muster.idempotency.max-bytes", "1KiB", "1TiB")

@@ -30,7 +30,7 @@ class SessionTokenTest {
         }
     }
 
-    /** Later releases must be able to parse this token text. */
+    /** Later versions must be able to parse this token text. */
     @Test
     void aKnownTokenEncodesToAFixedString() {
         SessionToken token = new SessionToken(CLUSTER, "default", 42);

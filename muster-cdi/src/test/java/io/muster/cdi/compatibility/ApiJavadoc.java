@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Reads the Javadoc of API types from the sources of all modules. */
 final class ApiJavadoc {
-    private static final String ANNOUNCEMENT = "Later releases may add";
+    private static final String ANNOUNCEMENT = "Later versions may add";
 
     private ApiJavadoc() {}
 

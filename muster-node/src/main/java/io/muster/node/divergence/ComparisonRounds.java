@@ -112,7 +112,7 @@ public final class ComparisonRounds {
     // Whether no other replica could serve in this one's place, and whether this leader has left out a round.
     private boolean irreplaceable;
     private boolean skipped;
-private boolean skippedOutvoted;
+    private boolean skippedOutvoted;
     private int transfers;
     private long successor;
 
@@ -166,17 +166,17 @@ private boolean skippedOutvoted;
     }
 
     /**
- * Ends the round at its marker, and returns whether this replica hashes its state there.
- *
- * @param outvoted whether a repair waits for this digest. The replica then leaves out only one round, because snapshot
- * turns may make it the leader of each.
- */
-synchronized boolean onMarker(boolean leads, boolean outvoted) {
-noticed = false;
-skipped = leads && facts.size.takesTurns() && !(irreplaceable && (urgent || facts.size == Size.MEDIUM));
-skipped &= !(outvoted && skippedOutvoted);
-skippedOutvoted = skipped && outvoted;
-return !skipped;
+     * Ends the round at its marker, and returns whether this replica hashes its state there.
+     *
+     * @param outvoted whether a repair waits for this digest. The replica then leaves out only one round, because snapshot
+     * turns may make it the leader of each.
+     */
+    synchronized boolean onMarker(boolean leads, boolean outvoted) {
+        noticed = false;
+        skipped = leads && facts.size.takesTurns() && !(irreplaceable && (urgent || facts.size == Size.MEDIUM));
+        skipped &= !(outvoted && skippedOutvoted);
+        skippedOutvoted = skipped && outvoted;
+        return !skipped;
     }
 
     synchronized boolean isIrreplaceable() {
