@@ -35,6 +35,9 @@ final class Stored {
     /** The signal for each cancellation after the first. */
     static final String CANCEL = "muster.cancel";
 
+    /** The level of the components that the first released histories lack. */
+    private static final int EXTENDED = 2;
+
     private Stored() {}
 
     /** What stays the same during one run. {@code started} is 0 in the first run, whose own start time applies. */
@@ -44,7 +47,7 @@ final class Stored {
             int version,
             Bytes inputHash,
             long started,
-            @Added(level = 2) @Nullable Given storedGiven) {
+            @Added(level = EXTENDED) @Nullable Given storedGiven) {
         Given given() {
             return storedGiven == null ? Given.NONE : storedGiven;
         }
@@ -95,9 +98,9 @@ final class Stored {
             List<Signal> unread,
             List<String> signalKeys,
             boolean cancelRequested,
-            @Added(level = 2) @Nullable RecordedArguments recorded,
-            @Added(level = 2) @Nullable List<Long> nonces,
-            @Added(level = 2) @Nullable Told told) {
+            @Added(level = EXTENDED) @Nullable RecordedArguments recorded,
+            @Added(level = EXTENDED) @Nullable List<Long> nonces,
+            @Added(level = EXTENDED) @Nullable Told told) {
         Start(Origin origin, Bytes input, @Nullable RecordedArguments recorded) {
             this(origin, input, List.of(), List.of(), false, recorded, null, null);
         }
@@ -108,7 +111,7 @@ final class Stored {
             String name,
             Bytes value,
             String key,
-            @Added(level = 2) long nonce) {}
+            @Added(level = EXTENDED) long nonce) {}
 
     /**
      * The description of a run, which it updates before each wait and at its end. It has the result if the run has
@@ -124,9 +127,9 @@ final class Stored {
             boolean cancelRequested,
             int steps,
             long updated,
-            @Added(level = 2) @Nullable Fault fault,
-            @Added(level = 2) @Nullable Bytes result,
-            @Added(level = 2) int compensationsFrom) {
+            @Added(level = EXTENDED) @Nullable Fault fault,
+            @Added(level = EXTENDED) @Nullable Bytes result,
+            @Added(level = EXTENDED) int compensationsFrom) {
         Progress(Origin origin) {
             this(origin, WorkflowState.RUNNING, "", "", "", false, 0, 0, null, null, 0);
         }
@@ -142,8 +145,8 @@ final class Stored {
             int attempt,
             int used,
             Bytes arguments,
-            @Added(level = 2) @Nullable RecordedArguments recorded,
-            @Added(level = 2) @Nullable Inherited storedInherited) {
+            @Added(level = EXTENDED) @Nullable RecordedArguments recorded,
+            @Added(level = EXTENDED) @Nullable Inherited storedInherited) {
         Inherited inherited() {
             return storedInherited == null ? Inherited.NONE : storedInherited;
         }
@@ -163,8 +166,8 @@ final class Stored {
             Bytes value,
             @Nullable Fault fault,
             long retryAfter,
-            @Added(level = 2) @Nullable RecordedArguments recorded,
-            @Added(level = 2) @Nullable Bytes checkpoint) {
+            @Added(level = EXTENDED) @Nullable RecordedArguments recorded,
+            @Added(level = EXTENDED) @Nullable Bytes checkpoint) {
         static Outcome of(Bytes value) {
             return new Outcome(value, null, -1, null, null);
         }
