@@ -168,8 +168,8 @@ public final class ComparisonRounds {
     /**
      * Ends the round at its marker, and returns whether this replica hashes its state there.
      *
-     * @param outvoted whether a repair waits for this digest. The replica then leaves out only one round, because snapshot
-     * turns may make it the leader of each.
+     * @param outvoted whether a repair waits for this digest. The replica then leaves out only one round,
+     *     because snapshot turns may make it the leader of each.
      */
     synchronized boolean onMarker(boolean leads, boolean outvoted) {
         noticed = false;

@@ -4,6 +4,7 @@ import io.muster.apply.ReplicatedState;
 import io.muster.apply.VoidDecision;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
+import io.muster.node.snapshots.SnapshotTask;
 import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotReader;
@@ -54,6 +55,14 @@ public final class StateRebuild {
                 return state.loader().load(mark, progress.with(reader));
             }
         });
+    }
+
+    /** Deletes a delta that may include a voided write, because the next start would prefer it to the snapshot. */
+    public CompletableFuture<?> discardDelta(Mailbox<SnapshotTask> snapshotWorker) {
+        SnapshotTask.DiscardDelta task = new SnapshotTask.DiscardDelta(group);
+        return snapshotWorker.offer(task)
+                ? task.done
+                : CompletableFuture.failedFuture(new IllegalStateException("the snapshot thread takes no task"));
     }
 
     /** Applies the next entries. The future tells whether the rebuild is complete. */

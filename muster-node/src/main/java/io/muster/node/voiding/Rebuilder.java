@@ -3,7 +3,6 @@ package io.muster.node.voiding;
 import io.muster.apply.WriteFailedException;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.node.env.NodeLogger;
-import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.state.StateRebuild;
 import io.muster.raft.Entry;
 import io.muster.raft.SnapshotMark;
@@ -83,18 +82,11 @@ final class Rebuilder {
             rebuild = begun;
             from = index + 1;
             next = from;
-            CompletableFuture<?> cleared =
-                    usableBelow == Long.MAX_VALUE ? CompletableFuture.completedFuture(true) : discardDelta();
+            CompletableFuture<?> cleared = usableBelow == Long.MAX_VALUE
+                    ? CompletableFuture.completedFuture(true)
+                    : begun.discardDelta(group.access().loop().snapshotWorker());
             track(cleared.thenCompose(done -> begun.load(group.access().snapshots(), mark)), wake);
         }
-    }
-
-    /** A delta may include the voided write, and the next start would prefer it to the snapshot. */
-    private CompletableFuture<?> discardDelta() {
-        SnapshotTask.DiscardDelta task = new SnapshotTask.DiscardDelta(group.id());
-        return group.access().loop().snapshotWorker().offer(task)
-                ? task.done
-                : CompletableFuture.failedFuture(new IllegalStateException("the snapshot thread takes no task"));
     }
 
     private CompletableFuture<Boolean> replay(StateRebuild current, List<Entry> page) {
