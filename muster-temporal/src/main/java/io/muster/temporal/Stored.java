@@ -36,7 +36,7 @@ final class Stored {
     static final String CANCEL = "muster.cancel";
 
     /** The level of the components that the first released histories lack. */
-    private static final int EXTENDED = 2;
+    static final int EXTENDED = 2;
 
     private Stored() {}
 
