@@ -261,7 +261,14 @@ final class FaultPlan {
     private void rollOutAndBack() {
         Build before = run.rollout.target();
         run.rollout.begin(otherBuild(), true);
-        later(dice.between(500, 1_200), () -> run.rollout.begin(before, true));
+        int delay = dice.between(500, 1_200);
+        later(delay, () -> {
+            run.rollout.begin(before, true);
+            // A rollback comes late in its round, so a wipe hardly ever meets one by chance.
+            if (delay % 8 == 0) {
+                aim(Moment.SEAL, Action.WIPE);
+            }
+        });
     }
 
     private void canary() {
