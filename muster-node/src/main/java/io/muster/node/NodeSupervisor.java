@@ -209,7 +209,7 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (reconciler != null) {
             reconciler.tick(now);
         }
-        ticks += elapsed;
+        ticks += parts == null || unchecked.hasNext() ? 0 : elapsed;
         if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
             if (!unchecked.hasNext()) {
                 unchecked = parts.groups().entrySet().iterator();

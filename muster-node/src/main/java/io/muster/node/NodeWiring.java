@@ -117,7 +117,7 @@ final class NodeWiring {
         this.application = application;
         this.shared = shared;
         this.admission = new CallLimiter(config.limits(), environment);
-        this.clock = new TickClock(environment.nanoTime(), config.timing());
+        this.clock = new TickClock(environment.nanoTime(), config.timing(), environment.skipsIdleTicks());
     }
 
     /**

@@ -113,6 +113,11 @@ public interface NodeEnvironment {
         return false;
     }
 
+    /** Returns whether an idle event loop skips the ticks at which nothing is due. */
+    default boolean skipsIdleTicks() {
+        return true;
+    }
+
     /** Returns whether one thread runs at a time, so that nothing changes while a thread waits in real time. */
     default boolean isSimulated() {
         return false;

@@ -22,7 +22,7 @@ public final class TickClock {
     private static final int TICKS_A_HEARTBEAT_MIN = 5;
 
     /** The most ticks from one iteration of an idle event loop to the next. */
-    public static final int IDLE_TICKS_MAX = 5;
+    private static final int IDLE_TICKS_MAX = 5;
 
     /**
      * How long a voter refuses to grant votes after the leader has requested a read lease in a heartbeat. The leader
@@ -37,12 +37,18 @@ public final class TickClock {
     private final int idleTicks;
 
     public TickClock(long startNanos, MusterConfig.Timing timing) {
+        this(startNanos, timing, true);
+    }
+
+    public TickClock(long startNanos, MusterConfig.Timing timing, boolean skipsIdleTicks) {
         this.startNanos = startNanos;
         this.tickNanos =
                 Math.max(1, Math.min(TICK_NANOS, timing.heartbeatInterval().toNanos() / TICKS_A_HEARTBEAT_MIN));
         this.electionTicks = ticks(timing.electionTimeout().toNanos());
-        this.idleTicks =
-                Math.clamp(ticks(timing.heartbeatInterval().toNanos()) / TICKS_A_HEARTBEAT_MIN, 1, IDLE_TICKS_MAX);
+        this.idleTicks = Math.clamp(
+                ticks(timing.heartbeatInterval().toNanos()) / TICKS_A_HEARTBEAT_MIN,
+                1,
+                skipsIdleTicks ? IDLE_TICKS_MAX : 1);
     }
 
     /**
@@ -69,6 +75,11 @@ public final class TickClock {
         long tick = tickAt(nanos);
         long periodic = (tick / idleTicks + 1) * idleTicks;
         return (Math.clamp(due, tick + 1, periodic) - tick) * tickNanos - age(tick, nanos);
+    }
+
+    /** Returns the ticks between two iterations of the event loop, but no more than an idle loop sleeps. */
+    public int elapsed(long before, long next) {
+        return Math.clamp(next - before, 1, idleTicks);
     }
 
     /** Returns the monotonic time, in nanoseconds, at which the Raft timer tick with the given number begins. */

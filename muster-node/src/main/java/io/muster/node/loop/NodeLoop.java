@@ -76,7 +76,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
     public interface Supervisor {
         /**
          * Called on the event loop to run the node's periodic work. An idle loop skips ticks, so the call stands for
-         * {@code elapsed} of them, at most {@link TickClock#IDLE_TICKS_MAX}.
+         * {@code elapsed} of them.
          */
         void ticked(long nowNanos, int elapsed);
 
@@ -250,7 +250,7 @@ public final class NodeLoop implements Duty, Transport.Receiver, GroupOutlets {
             if (clock.wasPaused(before, next)) {
                 groups.forEach(group -> group.onPause(before));
             }
-            int elapsed = Math.clamp(next - before, 1, TickClock.IDLE_TICKS_MAX);
+            int elapsed = clock.elapsed(before, next);
             active = false;
             supervisor.ticked(nowNanos, elapsed);
             groups.tick(tick, elapsed);

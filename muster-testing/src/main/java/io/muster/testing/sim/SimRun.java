@@ -390,6 +390,11 @@ final class SimRun implements NodeEnvironment, StepObserver {
      * replicas itself.
      */
     @Override
+    public boolean skipsIdleTicks() {
+        return node.world().skipsIdleTicks;
+    }
+
+    @Override
     public boolean comparesReplicas() {
         return node.world().comparesReplicas();
     }

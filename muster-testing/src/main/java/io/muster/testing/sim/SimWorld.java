@@ -39,6 +39,10 @@ public final class SimWorld {
     private Map<String, Supplier<CommandHandler>> kinds = Map.of();
     private final BlockingWrites blockingWrites = new BlockingWrites();
     private boolean comparesReplicas = Boolean.getBoolean("muster.sim.divergence");
+
+    /** Off by default, because it would change what each seed of an application's tests does. */
+    boolean skipsIdleTicks;
+
     private boolean calm;
 
     /** Creates the nodes without starting them. {@code states} creates their state machines at each start. */

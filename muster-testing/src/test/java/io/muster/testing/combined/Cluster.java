@@ -10,6 +10,7 @@ import io.muster.apply.TypedStateMachine;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.LivenessProbe;
 import io.muster.testing.SimNodes;
+import io.muster.testing.sim.IdleTicks;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
@@ -58,7 +59,7 @@ final class Cluster implements AutoCloseable {
         sim = SimNodes.builder(seed)
                 .nodes(ids.size())
                 .founders(setup.founders)
-                .prepare(prepare.andThen(SimWorld::compareReplicas))
+                .prepare(prepare.andThen(SimWorld::compareReplicas).andThen(IdleTicks::skipIn))
                 .properties(setup::keysOf)
                 .groups(id -> {
                     ledgers.put(id, new Ledger(run, id, installed(id)));
