@@ -20,26 +20,6 @@ public final class LatencyChart {
     private static final int MILLIS_MIN = 5;
     private static final int MILLIS_MAX = 500;
     private static final int RATE_STEP = 10_000;
-    private static final String HEAD = """
-            <svg xmlns="http://www.w3.org/2000/svg" role="img" viewBox="0 0 688 %d" width="688"
-              font-family="Arial, Helvetica, sans-serif" font-size="13" text-anchor="middle">
-            <title>The p99 of writes over their rate</title>
-            <style>
-              svg { --page: #fff; --ink: #1f2328; --grey: #d8dee4; --bean: #0b5cd0; --keys: #1a7f37; --peer: #bc4c00; }
-              @media (prefers-color-scheme: dark) {
-                svg { --page: #1b1b1f; --ink: #e6edf3; --grey: #3d424a;
-                  --bean: #80b8ff; --keys: #56d364; --peer: #ffa657; }
-              }
-              text { fill: var(--ink); }
-              .page { fill: var(--page); }
-              .grid { stroke: var(--grey); }
-              .limit { stroke: var(--ink); stroke-dasharray: 4 4; }
-              .bean { fill: var(--bean); }
-              .keys { fill: var(--keys); }
-              .peer { fill: none; stroke: var(--peer); stroke-width: 1.5; }
-            </style>
-            <rect width="100%%" height="100%%" class="page"/>
-            """;
 
     /** The systems that are drawn. Their marks differ in shape too, for readers who cannot tell the colours apart. */
     private static final List<Series> SERIES = List.of(
@@ -84,6 +64,29 @@ public final class LatencyChart {
         Files.writeString(Path.of(args[2]), draw(Files.readAllLines(Path.of(args[1]))));
     }
 
+    private static String head(int height) {
+        return String.format(Locale.ROOT, """
+            <svg xmlns="http://www.w3.org/2000/svg" role="img" viewBox="0 0 688 %d" width="688"
+              font-family="Arial, Helvetica, sans-serif" font-size="13" text-anchor="middle">
+            <title>The p99 of writes over their rate</title>
+            <style>
+              svg { --page: #fff; --ink: #1f2328; --grey: #d8dee4; --bean: #0b5cd0; --keys: #1a7f37; --peer: #bc4c00; }
+              @media (prefers-color-scheme: dark) {
+                svg { --page: #1b1b1f; --ink: #e6edf3; --grey: #3d424a;
+                  --bean: #80b8ff; --keys: #56d364; --peer: #ffa657; }
+              }
+              text { fill: var(--ink); }
+              .page { fill: var(--page); }
+              .grid { stroke: var(--grey); }
+              .limit { stroke: var(--ink); stroke-dasharray: 4 4; }
+              .bean { fill: var(--bean); }
+              .keys { fill: var(--keys); }
+              .peer { fill: none; stroke: var(--peer); stroke-width: 1.5; }
+            </style>
+            <rect width="100%%" height="100%%" class="page"/>
+            """, height);
+    }
+
     static String draw(List<String> csv) {
         List<Point> points = csv.stream()
                 .filter(line -> !line.isBlank() && !line.equals(Measurement.CSV_HEADER))
@@ -91,7 +94,7 @@ public final class LatencyChart {
                 .toList();
         List<Load> loads = points.stream().map(Point::load).distinct().toList();
         int height = LEGEND_HEIGHT + PANEL_HEIGHT * Math.ceilDiv(loads.size(), 2);
-        StringBuilder svg = new StringBuilder(String.format(Locale.ROOT, HEAD, height));
+        StringBuilder svg = new StringBuilder(head(height));
         int x = 40;
         for (Series series : SERIES) {
             String title = series.entrant.title();
