@@ -163,14 +163,14 @@ final class Operator {
             case VOID ->
                 run.plan.isOnlyRiskyWriteUndisturbed()
                         && run.writeFaults.returnedAt(index(request)).isEmpty();
-            case ADOPT -> !run.plan.hasDrifted() || (chosen == null && isStateKnown(request));
+            case ADOPT -> !run.plan.hasDrifted() || (chosen == null && isStateKnown(request.node));
             case PREVIOUS_BUILD -> run.plan.isOrderly();
             case REMOVE_CAUSE, MISSING_MEMBERS, CORRECTED_BUILD -> false;
         };
     }
 
     /** Returns whether most replicas, and at least two, serve one state. One that lags or has stopped has no vote. */
-    private boolean isStateKnown(Request request) {
+    private boolean isStateKnown(String asking) {
         List<String> replicas = cluster.replicas();
         List<Integer> states = replicas.stream()
                 .filter(cluster::isReady)
@@ -180,17 +180,10 @@ final class Operator {
                 .mapToInt(state -> Collections.frequency(states, state))
                 .max()
                 .orElse(0);
-        List<Member> members = cluster.status(request.node).members();
-        // A standby is compared no more, so a node that has seen it differ must assume that it holds a further state.
-        long standbys = members.stream()
-                .map(Member::id)
-                .filter(id -> cluster.wasStandby(id)
-                        && !replicas.contains(id)
-                        && request.text.contains("diverged from [" + id + "]"))
-                .count();
+        List<Member> members = cluster.status(asking).members();
         return members.stream().allMatch(member -> member.voter() && cluster.isUp(member.id()))
                 && agreeing >= 2
-                && agreeing > (replicas.size() + standbys) / 2;
+                && agreeing > replicas.size() / 2;
     }
 
     private static long index(Request request) {
