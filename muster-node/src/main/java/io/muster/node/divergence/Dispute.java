@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a replica's state is in dispute, so that it must not be copied.
@@ -26,6 +27,8 @@ final class Dispute {
         long comparedAt;
         // The first index of the current difference, or 0.
         long differsFrom;
+        // The last index at which the two differed.
+        long differedAt;
         long agreedAt;
         // A digest that another thread computes arrives after the results of later entries.
         long statesComparedAt;
@@ -51,6 +54,8 @@ final class Dispute {
 
     // The index of the last difference for which a majority has confirmed this state.
     private long confirmed;
+    // The highest index at which a peer has differed from this state and from a majority.
+    private long outvotedUpTo;
     // Whether equal results back this state: results have shown the difference, and the leader has no digest.
     private boolean resultsSuffice;
 
@@ -82,6 +87,7 @@ final class Dispute {
         peer.resultsVary |= equal && mine.resultsDiffer(theirs);
         if (mine.stateDiffers(theirs) || (mine.resultsDiffer(theirs) && !peer.resultsVary)) {
             peer.differsFrom = peer.differsFrom == 0 ? mine.index() : peer.differsFrom;
+            peer.differedAt = Math.max(peer.differedAt, mine.index());
             peer.resultsDiffer |= mine.resultsDiffer(theirs);
             peer.stateDiffers |= mine.stateDiffers(theirs);
         } else if (mine.stateAgrees(theirs) && mine.index() >= peer.differsFrom) {
@@ -112,6 +118,9 @@ final class Dispute {
         long index = builds.disputedAt();
         for (Relation peer : peers.values()) {
             index = peer.differsFrom > confirmed ? Math.max(index, peer.differsFrom) : index;
+            if (isUndecided(peer) && isBacked(members, peer.differedAt)) {
+                outvotedUpTo = peer.differedAt;
+            }
         }
         if (index != 0 && isBacked(members, index)) {
             confirmed = index;
@@ -133,14 +142,19 @@ final class Dispute {
     }
 
     /**
-     * Returns whether {@code test} holds for a majority of the voters that have a state. A voter whose state differs is
-     * counted even if it is on standby.
+     * Returns whether {@code test} holds for a majority of the voters that have a state. A standby is counted while its
+     * state may be the right one, so that a rollout decides no dispute.
      */
     boolean isMajority(Membership members, LongPredicate test) {
         List<Long> voters = members.electorate().voters().keys().stream()
-                .filter(key -> key == self || differs(key) || rollout.appliesWrites(members, key))
+                .filter(key -> key == self || isUndecided(peers.get(key)) || rollout.appliesWrites(members, key))
                 .toList();
         return 2 * voters.stream().filter(test::test).count() > voters.size();
+    }
+
+    /** Returns whether a peer differs, and no majority has decided against the state that it last reported. */
+    private boolean isUndecided(@Nullable Relation peer) {
+        return peer != null && peer.differsFrom != 0 && peer.differedAt > outvotedUpTo;
     }
 
     private boolean differs(long key) {
@@ -164,6 +178,7 @@ final class Dispute {
     void forget() {
         peers.clear();
         confirmed = 0;
+        outvotedUpTo = 0;
     }
 
     /** Returns whether a peer's digest differed when the two were last compared. */

@@ -171,7 +171,43 @@ class DisputeScenarioTest {
         }
         writeWithBiasOn("n3");
         assertAllHaveWhatWasTold();
-        assertEquals(1, sim.node("n3").metrics().get("muster_divergence_repairs_total"));
+        assertEquals(1, repairs("n3"));
+    }
+
+    @Test
+    void aStandbyThatWasOutvotedDoesNotCountAgainstALaterMajority() {
+        start(4);
+        machines.get("n4").bias = 1000;
+        told.put("first", sim.node("n1").group(GROUP).<Long>write("first", TIMEOUT));
+        sim.runUntil("the repair", TIMEOUT, () -> repairs("n4") == 1);
+        // The peers have not compared the repaired state yet.
+        sim.crash("n4");
+        versions.put("n4", 2);
+        sim.restart("n4");
+        awaitReady("n4");
+        writeWithBiasOn("n3");
+        assertEquals(1, repairs("n3"));
+        for (String id : List.of("n3", "n2", "n1")) {
+            deploy(id);
+            awaitReady(id);
+        }
+        assertAllHaveWhatWasTold();
+    }
+
+    @Test
+    void aStandbyThatWasNotOutvotedKeepsTheDisputeOpen() {
+        start(4);
+        writeWithBiasOn("n1", "n4");
+        deploy("n4");
+        assertAsksForAChoice("n4");
+        writeWithBiasOn();
+        assertEquals(0, repairs("n1"));
+        adopt("n1");
+        assertAllHaveWhatWasTold();
+    }
+
+    private long repairs(String id) {
+        return sim.node(id).metrics().get("muster_divergence_repairs_total");
     }
 
     @Test
@@ -181,10 +217,10 @@ class DisputeScenarioTest {
         told.putAll(machines.get("n1").codes);
         machines.get("n3").codes.put("stray", 1L);
         sim.node("n3").administration().snapshot(GROUP, TIMEOUT);
-        sim.runUntil("the repair", TIMEOUT, () -> sim.node("n3").metrics().get("muster_divergence_repairs_total") == 1);
+        sim.runUntil("the repair", TIMEOUT, () -> repairs("n3") == 1);
         sim.crash("n3");
         sim.restart("n3");
         assertAllHaveWhatWasTold();
-        assertEquals(0, sim.node("n3").metrics().get("muster_divergence_repairs_total"));
+        assertEquals(0, repairs("n3"));
     }
 }
