@@ -84,6 +84,14 @@ public class Shop {
         return switch (operation) {
             case "receive" -> stock.receive(argument);
             case "take" -> stock.take(argument);
+            case "addItems" -> {
+                stock.addItems(Integer.parseInt(argument));
+                yield stock.level("item-" + argument);
+            }
+            case "snapshot" -> {
+                cluster.administration().snapshot(MusterNode.DEFAULT_GROUP, Duration.ofSeconds(50));
+                yield true;
+            }
             case "insist" -> stock.insist();
             case "level" -> stock.level(argument);
             case "note" -> audit.note();

@@ -53,6 +53,13 @@ public class Stock {
         return levels.merge(sku, -1, Integer::sum);
     }
 
+    @Write
+    public void addItems(int count) {
+        for (int i = 1; i <= count; i++) {
+            levels.put("item-" + i, i);
+        }
+    }
+
     /** Succeeds at every third attempt. */
     @Write
     @Retry(maxRetries = 2, jitter = 0, retryOn = OutOfStock.class)

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -112,16 +113,33 @@ class RuntimesIT {
         }
         servers.forEach(server -> assertEquals("true", server.call("startedBeforeWork", "-")));
         servers.get(2).stop();
+        saveDelta(two);
         two.kill();
         Await.until("readiness DOWN", TIMEOUT, () -> one.get("/health/ready").code() == 503);
         assertTrue(List.of(503, 504).contains(one.get("/shop/note/-").code()));
         start(List.of(two));
         assertEquals("11", two.call("level", "pen"));
+        assertEquals("29999", two.call("level", "item-30000"));
         assertEquals(notes + ",destroyed", two.call("notes", "-"));
         assertEquals("10", one.call("take", "pen"));
         assertEquals("1 [ink]", two.call("wishes", "-"));
         assertEquals(release, awaitRelease(one, "n2"));
         changeResource(one, servers.get(2), release);
+    }
+
+    /** Grows the state until an idle node saves only its changes, and waits for such a save. */
+    private static void saveDelta(Server server) {
+        assertEquals("30000", server.call("addItems", "30000"));
+        server.call("snapshot", "-");
+        assertEquals("29999", server.call("take", "item-30000"));
+        Await.until("a delta; see " + server.directory(), TIMEOUT, () -> {
+            try (Stream<Path> files = Files.walk(server.directory())) {
+                return files.anyMatch(file -> file.toString().endsWith(".delta"));
+            } catch (IOException | UncheckedIOException e) {
+                // The node has deleted a file during the walk.
+                return false;
+            }
+        });
     }
 
     private static String awaitRelease(Server asked, String node) {
