@@ -118,6 +118,7 @@ final class CheckpointExchange {
             }
         }
         differingPeers.retainAll(reports.keySet());
+        differingPeers.removeIf(dispute::isDismissed);
         differingPeers.addAll(differing.keySet());
         if (!differing.isEmpty()) {
             differsAt = Math.max(differsAt, mine.index());

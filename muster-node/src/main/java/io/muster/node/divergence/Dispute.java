@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a replica's state is in dispute, so that it must not be copied.
@@ -115,12 +114,10 @@ final class Dispute {
                 && peers.keySet().stream().anyMatch(this::differs)
                 && peers.values().stream().allMatch(peer -> peer.differsFrom == 0 || peer.resultsDiffer);
         peers.keySet().removeIf(key -> members.member(key) == null);
+        dismissOutvotedStandbys(members);
         long index = builds.disputedAt();
         for (Relation peer : peers.values()) {
             index = peer.differsFrom > confirmed ? Math.max(index, peer.differsFrom) : index;
-            if (isUndecided(peer) && isBacked(members, peer.differedAt)) {
-                outvotedUpTo = peer.differedAt;
-            }
         }
         if (index != 0 && isBacked(members, index)) {
             confirmed = index;
@@ -128,6 +125,20 @@ final class Dispute {
         } else if (index != 0 && !rollout.isMixed()) {
             builds.disputedAt(index);
         }
+    }
+
+    /** Forgets the standbys that a majority has decided against, because no comparison will end their differences. */
+    private void dismissOutvotedStandbys(Membership members) {
+        for (Relation peer : peers.values()) {
+            if (peer.differsFrom != 0 && peer.differedAt > outvotedUpTo && isBacked(members, peer.differedAt)) {
+                outvotedUpTo = peer.differedAt;
+            }
+        }
+        peers.entrySet().removeIf(each -> isOutvoted(each.getValue()) && state.isOnStandby(each.getKey()));
+    }
+
+    private boolean isOutvoted(Relation peer) {
+        return peer.differsFrom != 0 && peer.differedAt <= outvotedUpTo;
     }
 
     private boolean isBacked(Membership members, long index) {
@@ -142,19 +153,23 @@ final class Dispute {
     }
 
     /**
-     * Returns whether {@code test} holds for a majority of the voters that have a state. A standby is counted while its
-     * state may be the right one, so that a rollout decides no dispute.
+     * Returns whether {@code test} holds for a majority of the voters that have a state. A standby is counted while it
+     * takes a side, so that a rollout decides no dispute.
      */
     boolean isMajority(Membership members, LongPredicate test) {
         List<Long> voters = members.electorate().voters().keys().stream()
-                .filter(key -> key == self || isUndecided(peers.get(key)) || rollout.appliesWrites(members, key))
+                .filter(key -> key == self || takesSide(key) || rollout.appliesWrites(members, key))
                 .toList();
         return 2 * voters.stream().filter(test::test).count() > voters.size();
     }
 
-    /** Returns whether a peer differs, and no majority has decided against the state that it last reported. */
-    private boolean isUndecided(@Nullable Relation peer) {
-        return peer != null && peer.differsFrom != 0 && peer.differedAt > outvotedUpTo;
+    private boolean takesSide(long key) {
+        return differs(key) || (isOpen() && agrees(key, builds.disputedAt()));
+    }
+
+    /** Returns whether a peer is on standby, and no difference from it remains to be decided. */
+    boolean isDismissed(long key) {
+        return state.isOnStandby(key) && !differs(key);
     }
 
     private boolean differs(long key) {

@@ -185,6 +185,7 @@ class DisputeScenarioTest {
         versions.put("n4", 2);
         sim.restart("n4");
         awaitReady("n4");
+        assertAllHaveWhatWasTold();
         writeWithBiasOn("n3");
         assertEquals(1, repairs("n3"));
         for (String id : List.of("n3", "n2", "n1")) {
@@ -195,13 +196,26 @@ class DisputeScenarioTest {
     }
 
     @Test
-    void aStandbyThatWasNotOutvotedKeepsTheDisputeOpen() {
+    void aStandbyWithAThirdStateKeepsTheDisputeOpen() {
         start(4);
         writeWithBiasOn("n1", "n4");
+        assertTheRolloutDecidesNothing();
+    }
+
+    @Test
+    void aStandbyKeepsAnEvenSplitOpen() {
+        start(4);
+        machines.get("n4").bias = 1000;
+        writeWithBiasOn("n1");
+        assertTheRolloutDecidesNothing();
+    }
+
+    private void assertTheRolloutDecidesNothing() {
         deploy("n4");
         assertAsksForAChoice("n4");
         writeWithBiasOn();
         assertEquals(0, repairs("n1"));
+        assertTrue(sim.node("n1").glance(GROUP).ready());
         adopt("n1");
         assertAllHaveWhatWasTold();
     }
