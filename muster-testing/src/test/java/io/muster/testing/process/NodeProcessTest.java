@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -30,6 +32,13 @@ class NodeProcessTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
+
+    /** Wine closes the output of a process shortly after its exit, and Windows deletes no open file. */
+    @AfterEach
+    void deleteOutput() {
+        File output = directory.resolve("n1.log").toFile();
+        Await.until("the output is closed", TIMEOUT, () -> output.delete() || !output.exists());
+    }
 
     private NodeProcess node(String script) {
         return node(directory, script);
@@ -71,16 +80,22 @@ class NodeProcessTest {
 
     @Test
     void aKilledNodeProcessExitsAndCanBeRestarted() {
-        NodeProcess node = node("wait");
+        NodeProcess node = node("pid,wait");
         assertFalse(node.alive());
         node.start();
         assertTrue(node.alive());
         assertThrows(IllegalStateException.class, node::start);
-        node.kill();
+        killWhenStarted(node);
         assertFalse(node.alive());
         assertEquals(OptionalInt.of(OS.WINDOWS.isCurrentOs() ? 1 : NodeProcess.KILLED), node.exitCode());
         node.start();
         assertTrue(node.alive());
+        killWhenStarted(node);
+    }
+
+    /** Wine can leave the output of a process open if it is killed while it starts. */
+    private static void killWhenStarted(NodeProcess node) {
+        Await.until("the script runs", TIMEOUT, () -> node.printed().contains("pid"));
         node.kill();
     }
 
