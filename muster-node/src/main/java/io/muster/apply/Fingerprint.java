@@ -1,5 +1,6 @@
 package io.muster.apply;
 
+import io.muster.bytecode.Hashes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.nio.ByteOrder;
  */
 final class Fingerprint {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+    private static final long GOLDEN_INVERSE = 0xF1DE83E19937733DL;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private Fingerprint() {}
@@ -26,6 +28,11 @@ final class Fingerprint {
     /** Adds an element to the hash of an ordered sequence. */
     static long then(long sum, long element) {
         return mix(sum * GOLDEN + element);
+    }
+
+    /** Returns the sum to which {@link #then} has added an element. */
+    static long before(long hash, long element) {
+        return (Hashes.unmix(hash) - GOLDEN - element) * GOLDEN_INVERSE;
     }
 
     static long of(byte[] bytes) {

@@ -17,6 +17,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,6 +51,27 @@ record TypedCode(
     @Override
     public long fingerprint() {
         return Fingerprint.then(ReleaseFingerprint.of(machine), Fingerprint.of(name));
+    }
+
+    @Override
+    public List<Long> formerFingerprints() {
+        return ReleaseFingerprint.former(machine).stream()
+                .map(classes -> Fingerprint.then(classes, Fingerprint.of(name)))
+                .toList();
+    }
+
+    @Override
+    public OptionalLong fingerprintIn(CodeOutline recorded) {
+        // Taking out the same codeVersion() leaves a checksum of 32 bits.
+        boolean sameVersion = Fingerprint.before(recorded.reachOf(""), Fingerprint.of(name)) >>> Integer.SIZE == 0;
+        return sameVersion && application().unreadable() == null
+                ? OptionalLong.of(recorded.reachOf(""))
+                : OptionalLong.empty();
+    }
+
+    @Override
+    public Set<String> unchangedSince(CodeOutline recorded) {
+        return formerFingerprints().contains(recorded.reachOf("")) ? Set.of("") : Set.of();
     }
 
     @Override

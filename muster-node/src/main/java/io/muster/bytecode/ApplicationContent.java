@@ -165,6 +165,18 @@ public final class ApplicationContent {
         return Hashes.of("", former);
     }
 
+    /** Returns the sum over the files that the {@link FormerRules} count, without the classes beside the roots. */
+    long formerSumOfOthers() {
+        return former
+                - roots.stream()
+                        .flatMap(root -> listingOf(root).stream())
+                        .distinct()
+                        .flatMap(listing -> listing.files().entrySet().stream())
+                        .filter(file -> ContentRules.isClass(file.getKey()))
+                        .mapToLong(file -> Hashes.of(file.getKey(), file.getValue()))
+                        .sum();
+    }
+
     /**
      * Returns the hashes of at most 256 files, libraries and properties, to show how two builds differ. In a larger
      * application, an entry stands for the classes or files of a directory, and the last one for the rest.

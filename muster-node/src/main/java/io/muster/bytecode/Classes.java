@@ -57,6 +57,14 @@ public final class Classes {
         return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
     }
 
+    /** Returns whether a class is in a package of one of Muster's libraries, and in that library's jar or directory. */
+    public static boolean isOfMuster(Class<?> type) {
+        return MusterFiles.marker(ClassPath.fileName(type))
+                .flatMap(marker -> load(marker, type))
+                .filter(marker -> sameSource(marker, type))
+                .isPresent();
+    }
+
     /**
      * Returns whether a class is code of the application that {@code own} belongs to. The jar or directory decides. In
      * an uber-jar, which holds Muster too, the root package must also be the same.

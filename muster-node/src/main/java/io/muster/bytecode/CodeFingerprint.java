@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * Hashes the class files that the code of a workflow, or of replicated beans, can reach. Equal fingerprints mean that
@@ -25,6 +26,7 @@ public final class CodeFingerprint {
     private static final int LIBRARIES_MAX = 500;
 
     private static final int LIBRARIES_OF_BEANS_MAX = 3_000;
+    private static final String FORMERLY_OMITTED = "io\\.muster\\.(cdi\\.|service\\.(\\w+\\.)?)?[A-Z][\\w$]*";
 
     /** Caches the summaries softly, because the workflows of an application reach mostly the same classes. */
     private static final ClassValue<SoftReference<Optional<Summary>>> SUMMARIES = new ClassValue<>() {
@@ -41,6 +43,7 @@ public final class CodeFingerprint {
     private final ArrayDeque<Class<?>> own = new ArrayDeque<>();
     private final ArrayDeque<Class<?>> libraries = new ArrayDeque<>();
     private final Set<String> seen = new HashSet<>();
+    private Predicate<Class<?>> omitted = Classes::isOfMuster;
     private long hash = 1;
 
     /** The checksum of a class file, and the names of the classes that it refers to. */
@@ -77,10 +80,25 @@ public final class CodeFingerprint {
      */
     public static long of(
             List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
-        // The libraries in an uber-jar count as libraries, or the walk would load all of Muster.
+        return ofBeans(beans, implementations, producers).run(LIBRARIES_OF_BEANS_MAX);
+    }
+
+    /**
+     * Returns the fingerprint that versions of Muster without outcome files give to the same beans, provided that
+     * the classes of Muster which they hashed have not changed since.
+     */
+    public static long former(
+            List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
+        CodeFingerprint walk = ofBeans(beans, implementations, producers);
+        walk.omitted = type -> type.getName().matches(FORMERLY_OMITTED) && !walk.isOwn(type);
+        return walk.run(LIBRARIES_OF_BEANS_MAX);
+    }
+
+    private static CodeFingerprint ofBeans(
+            List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
+        // The libraries in an uber-jar count as libraries, or the walk would load all of them.
         BiPredicate<Class<?>, Class<?>> sameSource = Classes::sameDeclaredSource;
-        return new CodeFingerprint(beans, sameSource.and(Classes::sameApplication), implementations, producers)
-                .run(LIBRARIES_OF_BEANS_MAX);
+        return new CodeFingerprint(beans, sameSource.and(Classes::sameApplication), implementations, producers);
     }
 
     /** Returns the classes of a workflow's instance and of the values of its fields, for code without a container. */
@@ -135,7 +153,7 @@ public final class CodeFingerprint {
     }
 
     private void add(Class<?> type) {
-        if (!seen.add(type.getName()) || (isOfMuster(type) && !isOwn(type))) {
+        if (!seen.add(type.getName()) || omitted.test(type)) {
             return;
         }
         if (!Classes.isOfJdk(type)) {
@@ -155,13 +173,5 @@ public final class CodeFingerprint {
 
     private static boolean isMarker(Class<?> type) {
         return Classes.isOfJdk(type) && type.getMethods().length == 0;
-    }
-
-    /**
-     * Returns whether a class is part of Muster's API. The walk omits such classes unless they count as own, because
-     * an upgrade of Muster changes no argument.
-     */
-    private static boolean isOfMuster(Class<?> type) {
-        return type.getName().matches("io\\.muster\\.(cdi\\.|service\\.(\\w+\\.)?)?[A-Z][\\w$]*");
     }
 }

@@ -53,6 +53,7 @@ public final class CodeSources {
         try (ZipFile jar = new ZipFile(path.toFile())) {
             return jar.stream()
                     .filter(entry -> entry.getName().endsWith(".class"))
+                    .filter(entry -> !MusterFiles.contains(entry.getName(), name -> jar.getEntry(name) != null))
                     .mapToLong(ZipEntry::getCrc)
                     .map(CodeSources::spread)
                     .sum();

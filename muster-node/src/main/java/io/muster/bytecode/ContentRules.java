@@ -1,6 +1,5 @@
 package io.muster.bytecode;
 
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Decides which files belong to a release. A name is relative to its jar or directory. */
@@ -22,17 +21,6 @@ final class ContentRules {
     /** Matches the files that many jars have. No code reads only the first, so their order does not matter. */
     private static final Pattern IN_MANY_JARS =
             Pattern.compile("(?i)(META|OSGI)-INF/.*|.*module-info\\.class|(about|licen[cs]e|notice|readme)[^/]*");
-
-    /** One class of each of Muster's libraries. */
-    private static final Set<String> MUSTER_CLASSES = Set.of(
-            "io/muster/raft/Role.class",
-            "io/muster/Group.class",
-            "io/muster/cdi/Replicated.class",
-            "io/muster/service/Service.class",
-            "io/muster/testing/SimCluster.class",
-            "io/muster/mvstore/MvStorage.class",
-            "io/muster/temporal/TemporalProvider.class",
-            "io/muster/serializer/eclipse/Graph.class");
 
     private ContentRules() {}
 
@@ -67,12 +55,6 @@ final class ContentRules {
     /** Returns whether it matters which of several files with a name comes first on the class path. */
     static boolean firstWins(String name) {
         return !IN_MANY_JARS.matcher(name).matches();
-    }
-
-    /** Returns whether file names are those of exactly one Muster library. A jar with Muster shaded in has several. */
-    static boolean isMuster(Set<String> names) {
-        return MUSTER_CLASSES.stream().filter(names::contains).count() == 1
-                && names.stream().allMatch(name -> !isClass(name) || name.startsWith("io/muster/"));
     }
 
     /** Returns a name as the loader of a web archive or of an executable jar sees it. */

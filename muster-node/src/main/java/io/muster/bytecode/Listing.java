@@ -33,10 +33,10 @@ import java.util.zip.ZipInputStream;
 
 /**
  * The names and CRC-32 values of the files in one jar or directory that {@code ContentRules} counts. The listing of a
- * Muster library is empty.
+ * Muster library is empty, and that of an uber-jar lacks Muster's files.
  */
 final class Listing {
-    private static final String SERVICES = "META-INF/services/";
+    static final String SERVICES = "META-INF/services/";
 
     private static final Pattern VERSION = Pattern.compile("(?m)^(?:Implementation-Version: |version=)(\\S.{0,63})");
     private static final int METADATA_BYTES_MAX = 1 << 16;
@@ -140,7 +140,14 @@ final class Listing {
     }
 
     Listing withoutMuster() {
-        return ContentRules.isMuster(files.keySet()) ? new Listing() : this;
+        if (MusterFiles.isLibrary(files.keySet())) {
+            return new Listing();
+        }
+        files.keySet().stream()
+                .filter(name -> MusterFiles.contains(name, files::containsKey))
+                .toList()
+                .forEach(files::remove);
+        return this;
     }
 
     private void readJar(Path location) throws IOException {

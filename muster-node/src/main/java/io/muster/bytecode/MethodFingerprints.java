@@ -10,6 +10,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,23 +56,34 @@ public final class MethodFingerprints {
 
     /** Returns the hash of a write's reach, without debug information, or empty if the reach is open. */
     public OptionalLong reach(Class<?> bean, Method write) {
+        List<Long> parts = parts(bean, write);
+        long sum = parts.stream().mapToLong(Long::longValue).sum();
+        return parts.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(Hashes.of(bean.getName() + "." + Classes.signature(write), sum));
+    }
+
+    /** Returns the hashes of the methods and declarations in a write's reach, or none if the reach is open. */
+    List<Long> parts(Class<?> bean, Method write) {
         try {
             Step start = new Step();
             start.next.add(bean);
             addMethod(bean, Classes.signature(write), start);
             Set<Object> seen = new HashSet<>(start.next);
-            long sum = 0;
+            List<Long> parts = new ArrayList<>();
             for (ArrayDeque<Object> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
                 Step step = step(queue.remove());
                 if (step.opens || seen.size() > PARTS_MAX) {
-                    return OptionalLong.empty();
+                    return List.of();
                 }
-                sum += step.hash;
+                if (step.hash != 0) {
+                    parts.add(step.hash);
+                }
                 step.next.stream().filter(seen::add).forEach(queue::add);
             }
-            return OptionalLong.of(Hashes.of(bean.getName() + "." + Classes.signature(write), sum));
+            return parts;
         } catch (IOException | LinkageError | AnnotationFormatError | TypeNotPresentException unreadable) {
-            return OptionalLong.empty();
+            return List.of();
         }
     }
 

@@ -36,7 +36,7 @@ public final class OwnClasses {
     }
 
     /** Returns how the names of the own classes in a bean's location begin. */
-    private static String prefix(Class<?> bean) {
+    static String prefix(Class<?> bean) {
         String root = Classes.rootPackage(bean.getPackageName());
         if (root.isEmpty() || !Classes.sameSource(bean, Classes.class)) {
             return "";
@@ -50,6 +50,7 @@ public final class OwnClasses {
 
     boolean contains(Class<?> type) {
         return !Classes.isOfJdk(type)
+                && !Classes.isOfMuster(type)
                 && locations.values().stream()
                         .anyMatch(bean -> Classes.sameApplication(type, bean)
                                 && type.getName().startsWith(prefix(bean)));

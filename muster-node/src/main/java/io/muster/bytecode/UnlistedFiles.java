@@ -34,7 +34,9 @@ final class UnlistedFiles {
         for (ArrayDeque<Class<?>> queue = new ArrayDeque<>(seen); !queue.isEmpty(); ) {
             Class<?> type = queue.remove();
             boolean own = roots.stream().anyMatch(root -> Classes.sameDeclaredSource(root, type));
-            if (Classes.isOfJdk(type) || (type.getName().startsWith("io.muster.") && !own)) {
+            if (Classes.isOfJdk(type)
+                    || Classes.isOfMuster(type)
+                    || (type.getName().startsWith("io.muster.") && !own)) {
                 continue;
             }
             Location location = listed.get(ClassPath.path(ClassPath.declaredSource(type)));

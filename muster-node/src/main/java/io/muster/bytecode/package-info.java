@@ -3,6 +3,8 @@
  * with the help of {@code CodeDecoder} and {@code NormalizedClass}.
  *
  * <p>The hashes cover different classes. Their values are stored or compared between nodes, so none may change.
+ * None covers a class for which {@link io.muster.bytecode.Classes#isOfMuster} holds. The classes named
+ * {@code Former...} recognize what earlier versions have stored.
  *
  * <ul>
  *   <li>{@link io.muster.bytecode.CodeFingerprint}: all classes that code can reach.

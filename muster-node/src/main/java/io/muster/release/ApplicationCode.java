@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,27 @@ public interface ApplicationCode {
     /** Returns the {@link #content} under the {@code FormerRules}, or 0. Thread-safe. */
     default long formerContent() {
         return 0;
+    }
+
+    /** Returns what earlier versions of Muster computed as the {@link #fingerprint} of this code. Thread-safe. */
+    default List<Long> formerFingerprints() {
+        return List.of();
+    }
+
+    /**
+     * Returns the fingerprint of the build with an outline, if the outline reveals it and only class files can make it
+     * differ from this build's. Thread-safe.
+     */
+    default OptionalLong fingerprintIn(CodeOutline recorded) {
+        return OptionalLong.empty();
+    }
+
+    /**
+     * Returns the names of the writes that an outline proves unchanged by the rules of an earlier version of Muster.
+     * Thread-safe; a call may take long.
+     */
+    default Set<String> unchangedSince(CodeOutline recorded) {
+        return Set.of();
     }
 
     /** Returns the hashes of the application's files by name, summarized to a few hundred. Thread-safe. */

@@ -73,7 +73,7 @@ public record CodeOutline(
         return build == null ? null : build.outline().get();
     }
 
-    /** Returns a copy in which the configured release text is mixed into each known {@code reach} hash. */
+    /** Returns a copy with the configured release text mixed into each known {@code reach}, or taken out again. */
     public CodeOutline with(String text) {
         SortedMap<String, Operation> all = new TreeMap<>(operations);
         all.replaceAll((name, it) -> new Operation(
@@ -112,7 +112,8 @@ public record CodeOutline(
         return reach != 0 && reach == other.reachOf(write);
     }
 
-    private long reachOf(String write) {
+    /** Returns the {@code reach} hash of a write, or 0 if it is not known. */
+    public long reachOf(String write) {
         Operation known = operations.getOrDefault(write, operations.get(""));
         return known == null ? 0 : known.reach;
     }

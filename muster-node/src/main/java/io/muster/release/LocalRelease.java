@@ -1,8 +1,11 @@
 package io.muster.release;
 
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The release that this node runs in one group. Thread-safe. */
 public final class LocalRelease {
@@ -40,22 +43,32 @@ public final class LocalRelease {
     /** Returns the positive number of the release. The first call reads the application's files. */
     public long id() {
         if (id == 0) {
-            id = idWith(code.content());
+            id = idWith(code.fingerprint(), code.content());
         }
         return id;
     }
 
-    private long idWith(long content) {
+    private long idWith(long fingerprint, long content) {
+        long hash = withText(fingerprint);
         // Mixes all bits of the hash, so that the names of two releases already differ in their first digits.
-        return positive(content == 0 ? hash() : new SplittableRandom(hash() ^ content).nextLong());
+        return positive(content == 0 ? hash : new SplittableRandom(hash ^ content).nextLong());
     }
 
     /**
-     * Returns whether a version of Muster that hashes no files, or follows the {@code FormerRules}, gives this build
-     * the number {@code release}.
+     * Returns whether an earlier version of Muster gave this build the number {@code release}. A call may take long.
+     *
+     * @param recorded the outline of that release without the configured text, or null
      */
-    public boolean wasKnownAs(long release) {
-        return release == idWith(0) || release == idWith(code.formerContent());
+    public boolean wasKnownAs(long release, @Nullable CodeOutline recorded) {
+        // Equal files prove equal classes, whichever classes of Muster the recorded fingerprint covers.
+        OptionalLong revealed = recorded == null ? OptionalLong.empty() : code.fingerprintIn(recorded);
+        return revealed.stream().anyMatch(each -> hasSameFiles(release, each))
+                || Stream.concat(Stream.of(code.fingerprint()), code.formerFingerprints().stream())
+                        .anyMatch(each -> release == idWith(each, 0) || hasSameFiles(release, each));
+    }
+
+    private boolean hasSameFiles(long release, long fingerprint) {
+        return release == idWith(fingerprint, code.content()) || release == idWith(fingerprint, code.formerContent());
     }
 
     /** Returns the text that the configuration adds to the fingerprint of the code. */
@@ -63,8 +76,8 @@ public final class LocalRelease {
         return text;
     }
 
-    private long hash() {
-        long hash = code.fingerprint();
+    private long withText(long fingerprint) {
+        long hash = fingerprint;
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
             hash = (hash ^ (each & 0xff)) * FNV_PRIME;
         }

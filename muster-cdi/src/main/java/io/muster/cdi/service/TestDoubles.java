@@ -2,6 +2,7 @@ package io.muster.cdi.service;
 
 import io.muster.MusterConfig;
 import io.muster.Preset;
+import io.muster.bytecode.Classes;
 import io.muster.cdi.Activity;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ClassProxy;
@@ -22,7 +23,6 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -145,17 +145,16 @@ final class TestDoubles {
             boolean own = bean != null && offered.stream().anyMatch(each -> each.bean() == bean.getBeanClass());
             if (!offered.isEmpty() && (!own || acceptsMocks(value)) && bean != null) {
                 field.set(instance, proxy(field.getType(), value, own ? bean : null, offered));
-            } else if (offered.isEmpty() && bean != null && depth < DEPTH_MAX && !isMusters(bean.getBeanClass())) {
+            } else if (offered.isEmpty()
+                    && bean != null
+                    && depth < DEPTH_MAX
+                    && !Classes.isOfMuster(bean.getBeanClass())) {
                 Object helper = unwrap(bean, value);
                 if (helper != null) {
                     journal(helper, bean.getBeanClass(), depth + 1);
                 }
             }
         }
-    }
-
-    private static boolean isMusters(Class<?> type) {
-        return Objects.equals(type.getProtectionDomain(), TestDoubles.class.getProtectionDomain());
     }
 
     private @Nullable Bean<?> resolve(Field field) {

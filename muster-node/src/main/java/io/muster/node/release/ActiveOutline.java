@@ -2,10 +2,12 @@ package io.muster.node.release;
 
 import io.muster.node.state.ReleaseView;
 import io.muster.release.CodeOutline;
+import io.muster.release.LocalRelease;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -129,15 +131,48 @@ final class ActiveOutline {
         return now.release != view.ledger().active() ? null : copiesState ? now.conflict : now.conflictIfLarge;
     }
 
+    private @Nullable CodeOutline active(ReleaseView view) {
+        Known now = known;
+        return now.release == view.ledger().active() ? now.outline : null;
+    }
+
+    /** Returns whether the active release is this build on another version of Muster. A call may take long. */
+    boolean isSameBuild(ReleaseView view) {
+        LocalRelease release = group.state().release();
+        CodeOutline active = active(view);
+        return release.wasKnownAs(view.ledger().active(), active == null ? null : active.with(release.text()));
+    }
+
     /** Returns those of {@code writes} that this build may apply differently from the active release. */
     List<String> changed(ReleaseView view, Collection<String> writes) {
-        Known now = known;
-        if (group.state().release().wasKnownAs(view.ledger().active())) {
-            return List.of();
-        }
-        CodeOutline active = now.release == view.ledger().active() ? now.outline : null;
-        return writes.stream()
+        CodeOutline active = active(view);
+        List<String> changed = writes.stream()
                 .filter(write -> own == null || active == null || !own.appliesLike(active, write))
                 .toList();
+        if (changed.isEmpty() || isSameBuild(view)) {
+            return List.of();
+        }
+        LocalRelease release = group.state().release();
+        Set<String> proven = active == null ? Set.of() : release.code().unchangedSince(active.with(release.text()));
+        return changed.stream()
+                .filter(write -> !proven.contains(write) && !proven.contains(""))
+                .toList();
+    }
+
+    /** Returns why the record of the active release does not prove the {@link #changed} writes unchanged. */
+    String doubt(ReleaseView view) {
+        CodeOutline active = active(view);
+        if (active == null) {
+            return "no reachable node has a record of that release's code, so any change of the application counts";
+        }
+        if (active.offers("")) {
+            return "muster.release, codeVersion() or a class in the state machine's signatures differs";
+        }
+        // Labels came with the present hashes.
+        return file.label(group.id(), view.ledger().active()) == null
+                ? "an earlier Muster has hashed them together with libraries, resources and service providers, so a"
+                        + " change of those may count too"
+                : "their code or muster.release differs, or they use injected values, files or libraries, so that"
+                        + " any change counts";
     }
 }

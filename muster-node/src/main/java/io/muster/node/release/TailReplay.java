@@ -106,7 +106,7 @@ final class TailReplay {
         if (!changed.isEmpty() && !group.isForDevelopment()) {
             // A later step may try again, because a member that starts later may know the outline of the active
             // release.
-            obstacle = "this build may have changed " + names;
+            obstacle = "this build may have changed " + names + " (" + outline.doubt(view) + ")";
             return;
         }
         long count = writes.values().stream().mapToLong(Long::longValue).sum();

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.replica;
 import io.muster.bytecode.ApplicationContent;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.CodeFingerprint;
+import io.muster.bytecode.FormerReach;
 import io.muster.bytecode.MethodFingerprints;
 import io.muster.bytecode.OwnClasses;
 import io.muster.bytecode.WriteInputs;
@@ -63,7 +64,7 @@ public final class BeanCode {
         this.roots = beans.stream().<Class<?>>map(ReplicatedBean::javaClass).toList();
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
             Class<?> owner = bean.getBeanClass();
-            if (owner != null && (isOfApplication(owner) || !isOfMuster(owner))) {
+            if (owner != null && !Classes.isOfMuster(owner)) {
                 implementations.add(owner);
                 bean.getTypes().forEach(type -> addProducer(type, owner));
             }
@@ -86,17 +87,30 @@ public final class BeanCode {
                         && (!Classes.sameDeclaredSource(root, BeanCode.class) || Classes.sameApplication(type, root)));
     }
 
-    /** The name decides in an uber-jar, where all classes have one source. */
-    private static boolean isOfMuster(Class<?> type) {
-        return Classes.sameDeclaredSource(type, BeanCode.class)
-                && type.getName().startsWith("io.muster.");
-    }
-
     synchronized long fingerprint() {
         if (fingerprint == null) {
             fingerprint = CodeFingerprint.of(roots, implementations, producers);
         }
         return fingerprint;
+    }
+
+    long formerFingerprint() {
+        return CodeFingerprint.former(roots, implementations, producers);
+    }
+
+    Set<String> unchangedSince(CodeOutline recorded) {
+        List<FormerReach.Write> writes = new ArrayList<>();
+        for (ReplicatedBean<?> bean : beans) {
+            for (BeanMethod method : bean.methods()) {
+                if (method instanceof BeanMethod.WriteMethod write) {
+                    String name = bean.name() + "." + write.id();
+                    writes.add(new FormerReach.Write(
+                            name, bean.javaClass(), write.invoker().method(), recorded.reachOf(name)));
+                }
+            }
+        }
+        OwnClasses classes = ownClasses(content());
+        return new FormerReach(classes, producers).unchanged(writes, new MethodFingerprints(classes, inputs(classes)));
     }
 
     ApplicationContent content() {
@@ -110,10 +124,8 @@ public final class BeanCode {
     private synchronized Analysis analysis() {
         if (analysis == null) {
             ApplicationContent files = ApplicationContent.of(roots);
-            Set<Field> stored = beans.stream().flatMap(BeanCode::stateFields).collect(Collectors.toSet());
-            OwnClasses classes = new OwnClasses(files, stored::contains);
-            WriteInputs inputs = new WriteInputs(classes, implementations);
-            beans.forEach(bean -> writes(bean).forEach(write -> inputs.add(bean.javaClass(), write)));
+            OwnClasses classes = ownClasses(files);
+            WriteInputs inputs = inputs(classes);
             Set<String> local = Stream.of(Objects.toString(property(CdiKeys.NODE_LOCAL.name()), "")
                             .split(",", -1))
                     .map(String::strip)
@@ -124,6 +136,17 @@ public final class BeanCode {
             analysis = new Analysis(content, outlineOf(new MethodFingerprints(classes, inputs), release));
         }
         return analysis;
+    }
+
+    private OwnClasses ownClasses(ApplicationContent files) {
+        Set<Field> stored = beans.stream().flatMap(BeanCode::stateFields).collect(Collectors.toSet());
+        return new OwnClasses(files, stored::contains);
+    }
+
+    private WriteInputs inputs(OwnClasses classes) {
+        WriteInputs inputs = new WriteInputs(classes, implementations);
+        beans.forEach(bean -> writes(bean).forEach(write -> inputs.add(bean.javaClass(), write)));
+        return inputs;
     }
 
     private static Stream<Field> stateFields(ReplicatedBean<?> bean) {

@@ -369,6 +369,16 @@ public final class BeanStateMachine
         }
 
         @Override
+        public List<Long> formerFingerprints() {
+            return List.of(classes.formerFingerprint());
+        }
+
+        @Override
+        public Set<String> unchangedSince(CodeOutline recorded) {
+            return classes.unchangedSince(recorded);
+        }
+
+        @Override
         public long content() {
             return classes.content().hash();
         }

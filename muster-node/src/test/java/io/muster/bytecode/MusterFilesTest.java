@@ -1,0 +1,50 @@
+package io.muster.bytecode;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.spi.ValueCodec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class MusterFilesTest {
+
+    @Test
+    void anApplicationMayShareMustersPackages() {
+        assertTrue(Classes.isOfMuster(ValueCodec.class));
+        assertFalse(Classes.isOfMuster(MusterFilesTest.class));
+    }
+
+    @Test
+    void theCodeFingerprintCoversNoClassOfMuster() {
+        assertEquals(CodeFingerprint.of(Listing.class, List.of()), CodeFingerprint.of(ValueCodec.class, List.of()));
+    }
+
+    @Test
+    void anUberJarIsListedWithoutMuster() throws IOException {
+        Listing jar = new Listing();
+        for (String name : List.of("Group", "raft/Role", "spi/ValueCodec", "example/Bank", "testing/Own")) {
+            jar.add("io/muster/" + name + ".class", 1, InputStream::nullInputStream);
+        }
+        assertEquals(
+                Set.of("io/muster/example/Bank.class", "io/muster/testing/Own.class"),
+                jar.withoutMuster().files().keySet());
+    }
+
+    @Test
+    void everyPackageOfTheNodeIsKnown() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("../muster-node/src/main/java/io/muster"))) {
+            files.filter(Files::isDirectory)
+                    .map(each -> "io/muster/" + each.getFileName() + "/A.class")
+                    .forEach(name -> assertEquals(Optional.of("io/muster/Group"), MusterFiles.marker(name), name));
+        }
+    }
+}
