@@ -1,5 +1,7 @@
 package io.muster.lite;
 
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
@@ -89,6 +91,12 @@ final class CopyingBeans {
             books.get(id).loans = loans;
         }
 
+        @Replicated
+        public void quietPut(long id, Book book) {
+            book.id = id;
+            books.put(id, book);
+        }
+
         public Book get(long id) {
             return books.get(id);
         }
@@ -169,14 +177,55 @@ final class CopyingBeans {
             return book;
         }
 
-        public Response errorAnswersWithArgument(Book book) {
+        public Book quietSetsSameId(long id) {
+            Book book = shelf.get(id);
+            book.lend();
+            shelf.quietPut(id, book);
+            return book;
+        }
+
+        public Book quietPassesOwnId(Book book) {
+            shelf.quietPut(book.id, book);
+            return book;
+        }
+
+        public Book warningMayHaveThatId(long id, Book book) {
+            shelf.quietPut(id, book);
+            return book;
+        }
+
+        public Book warningMayHaveAnId(Book book) {
             shelf.save(book);
+            return book;
+        }
+
+        public Book errorLacksThatId(long id) {
+            Book book = new Book();
+            shelf.quietPut(id, book);
+            return book;
+        }
+
+        public CompletionStage<Book> quietSavesLater(Book book) {
+            return CompletableFuture.supplyAsync(() -> shelf.save(book));
+        }
+
+        public Book quietSavesWithKey(Book book) {
+            return CallOptions.key("k").call(() -> shelf.save(book));
+        }
+
+        public void warningPassesToLibrary(Book book) {
+            shelf.quietAdd(book);
+            assertNotNull(book);
+        }
+
+        public Response errorAnswersWithArgument(Book book) {
+            shelf.quietAdd(book);
             return Response.ok(book).build();
         }
 
         public List<Book> errorReturnsHolder(List<Book> books) {
             for (Book book : books) {
-                shelf.save(book);
+                shelf.quietAdd(book);
             }
             return books;
         }

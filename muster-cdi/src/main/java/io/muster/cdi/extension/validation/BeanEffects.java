@@ -20,8 +20,9 @@ final class BeanEffects {
      *
      * @param path the slots that lead from the argument to the changed object
      * @param ifMissing whether the old value decides if the slot is assigned, as for the id of a new entity
+     * @param from the parameter whose value the slot gets, or -1 if the write computes the value
      */
-    record Fill(int parameter, List<String> path, String slot, String operation, boolean ifMissing) {}
+    record Fill(int parameter, List<String> path, String slot, String operation, boolean ifMissing, int from) {}
 
     /** One method with its finished analysis. */
     record Effect(Method method, String where, boolean write, DataFlow flow) {
@@ -56,7 +57,15 @@ final class BeanEffects {
                                                 && load.holder().objects().contains(given)
                                                 && flow.sites().decides(load.site(), change.site()));
                         fills.add(new Fill(
-                                given.origin().index(), given.path(), change.slot(), change.operation(), ifMissing));
+                                given.origin().index(),
+                                given.path(),
+                                change.slot(),
+                                change.operation(),
+                                ifMissing,
+                                flow.parameters().stream()
+                                        .map(Value::objects)
+                                        .toList()
+                                        .indexOf(change.value().objects())));
                     }
                 }
             }

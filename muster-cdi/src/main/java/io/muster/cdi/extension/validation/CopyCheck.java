@@ -14,8 +14,10 @@ import io.muster.cdi.extension.validation.Trace.Purpose;
 import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.Method;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -168,6 +170,7 @@ final class CopyCheck {
                 heap.follow(call.arguments().get(fill.parameter()), fill.path()).objects()) {
             if (object instanceof HeapObject.Blank
                     || object instanceof HeapObject.Literal
+                    || repeatsValue(call, fill, object)
                     || (fill.ifMissing() && isFilled(call, object, fill.slot()))) {
                 continue;
             }
@@ -185,7 +188,8 @@ final class CopyCheck {
                             loads(object, fill.slot()), passed, returned, uses(object, Purpose.PASSED_ON))
                     .flatMap(Function.identity())
                     .filter(stale)
-                    .findFirst();
+                    .max(Comparator.comparing(site -> needs(site, object)));
+            boolean isCertain = needed.filter(site -> needs(site, object)).isPresent() && differs(call, fill, object);
             boolean returns = !call.effect().method().getReturnType().isPrimitive()
                     && call.effect()
                             .flow()
@@ -200,7 +204,7 @@ final class CopyCheck {
                             .filter(stale)
                             .findFirst())
                     .ifPresent(site -> report(
-                            needed.isPresent() ? certain : Severity.WARNING,
+                            isCertain ? certain : Severity.WARNING,
                             DeploymentErrors.ARGUMENT_CHANGED,
                             Sites.beside(site, call.site()),
                             "uses an argument after " + call.effect().where() + ", called at "
@@ -210,6 +214,52 @@ final class CopyCheck {
                                     + " with the result: x = "
                                     + call.effect().method().getName() + "(x)"));
         }
+    }
+
+    /** Returns whether a write assigns what the slot holds already, or the key by which the object was found. */
+    private boolean repeatsValue(Call call, BeanEffects.Fill fill, HeapObject object) {
+        if (fill.from() < 0) {
+            return false;
+        }
+        Set<HeapObject> value = call.arguments().get(fill.from()).objects();
+        if (value.isEmpty()) {
+            // The analysis does not follow a number that is loaded from a field.
+            return isReadBefore(call, object, fill.slot());
+        }
+        Stream<Value> keys = trace.calls.stream()
+                .filter(find -> object instanceof HeapObject.Given given
+                        && given.origin().equals(find.site()))
+                .flatMap(find -> find.arguments().stream());
+        return !value.contains(new HeapObject.Literal())
+                && Stream.concat(keys, Stream.of(heap.stored(object, fill.slot())))
+                        .anyMatch(known -> known.objects().containsAll(value));
+    }
+
+    /**
+     * Returns whether a write certainly gives a slot another value. An object from outside may bring the value that the
+     * write would supply.
+     */
+    private boolean differs(Call call, BeanEffects.Fill fill, HeapObject object) {
+        return (fill.from() < 0 && !fill.ifMissing())
+                || (object instanceof HeapObject.Local created
+                        && created.type() != null
+                        && !isFilled(call, object, fill.slot()));
+    }
+
+    /** Returns whether a site certainly needs the fields of an object. Unread code may neither keep nor read it. */
+    private boolean needs(Site site, HeapObject object) {
+        ClassFile.Use callee = sites.around(site).get(site.index()).use();
+        boolean answers = callee == null || callee.owner().startsWith("jakarta/ws/rs/");
+        List<Trace.Use> uses =
+                trace.uses.stream().filter(use -> use.site().equals(site)).toList();
+        return uses.isEmpty()
+                || (answers
+                        && uses.stream().anyMatch(use -> heap.reachable(use.value(), slot -> !slot.equals(Heap.PARTS))
+                                .contains(object)));
+    }
+
+    private boolean isReadBefore(Call call, HeapObject object, String slot) {
+        return loads(object, slot).anyMatch(read -> sites.precedes(read, call.site()));
     }
 
     /** Returns whether a slot has a value before a call: the object comes from a bean, or the caller has set it. */

@@ -171,7 +171,7 @@ final class DataFlow {
         for (Parameter parameter : method.getParameters()) {
             Value given = Value.of(new HeapObject.Given(new CallChain.Site(outside, arguments.size()), List.of()));
             arguments.add(
-                    isThorough() && !parameter.getType().isPrimitive()
+                    isThorough()
                             ? given.as(TypeVariables.erasure(variables.resolve(parameter.getParameterizedType()))
                                     .descriptorString())
                             : Value.NONE);

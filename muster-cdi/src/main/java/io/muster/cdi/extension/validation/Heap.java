@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -99,12 +100,21 @@ final class Heap {
 
     /** Returns the objects of a value and all that they contain. */
     Set<HeapObject> reachable(Value value) {
+        return reachable(value, slot -> true);
+    }
+
+    /** Returns the objects of a value and those that it contains through the given slots. */
+    Set<HeapObject> reachable(Value value, Predicate<String> through) {
         Set<HeapObject> seen = new HashSet<>();
         Deque<HeapObject> open = new ArrayDeque<>(value.objects());
         while (!open.isEmpty()) {
             HeapObject object = open.remove();
             if (seen.add(object)) {
-                slots.getOrDefault(object, Map.of()).values().forEach(content -> open.addAll(content.objects()));
+                slots.getOrDefault(object, Map.of()).forEach((slot, content) -> {
+                    if (through.test(slot)) {
+                        open.addAll(content.objects());
+                    }
+                });
             }
         }
         return seen;

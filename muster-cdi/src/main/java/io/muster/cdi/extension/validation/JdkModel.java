@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.BaseStream;
+import java.util.stream.Stream;
 
 /**
  * The effect of calls whose code the data-flow analysis does not read. It knows which JDK methods change an object, and
@@ -62,6 +63,7 @@ final class JdkModel {
                     + "|lower|orElse(Get|Throw)?");
     private static final Pattern ELEMENT_COLLECTORS =
             Pattern.compile("java/util/stream/Collectors\\.to(Unmodifiable)?(List|Set|Collection)");
+    private static final Pattern BOXING = Pattern.compile("java/lang/(Long|Integer)\\.valueOf\\([JI]\\)");
     private static final Set<String> MAPPERS = Set.of("map", "mapToObj", "mapToInt", "mapToLong", "mapToDouble");
     /** The slot that marks a collector whose result holds the elements of the stream. */
     private static final String KEEPS_ELEMENTS = "[keeps elements]";
@@ -103,8 +105,20 @@ final class JdkModel {
             return use.opcode() != Opcodes.INVOKESTATIC && parent.isAssignableFrom(type);
         }
 
+        /** Returns whether this is a method of a container of the JDK. A library may give its name another meaning. */
         boolean onContainer() {
-            return type.isArray() || CONTAINERS.stream().anyMatch(this::on);
+            return type.isArray()
+                    || (CONTAINERS.stream().anyMatch(this::on)
+                            && (isJdk(type) || name().equals("<init>") || isInheritedFromJdk(type)));
+        }
+
+        private boolean isInheritedFromJdk(Class<?> owner) {
+            return isJdk(owner)
+                    ? Stream.of(owner.getMethods())
+                            .anyMatch(method ->
+                                    method.getName().equals(name()) && method.getParameterCount() == arguments.size())
+                    : Stream.concat(Stream.ofNullable(owner.getSuperclass()), Stream.of(owner.getInterfaces()))
+                            .anyMatch(this::isInheritedFromJdk);
         }
 
         String parameter(int index) {
@@ -137,6 +151,12 @@ final class JdkModel {
             if (content.isPresent()) {
                 return content.get();
             }
+        }
+        if (flow.isThorough()
+                && BOXING.matcher(use.owner() + "." + use.method()).lookingAt()) {
+            return all.getFirst().has(HeapObject.Given.class)
+                    ? all.getFirst()
+                    : context.allocate().dependingOn(heap.deepSources(all));
         }
         Value computed = callbacks(call);
         Value returned;
@@ -209,7 +229,8 @@ final class JdkModel {
     /** Records that a new object may contain others, so that a caller which returns it also returns them. */
     private void mayContain(Call call, Value created, Value parts) {
         if (flow.isCaller() && !call.descriptor().result().equals(String.class.descriptorString())) {
-            heap.store(created, Heap.PARTS, parts);
+            // A lambda contributes its result, and not what it has captured.
+            heap.store(created, Heap.PARTS, parts.without(HeapObject.Lambda.class));
         }
     }
 

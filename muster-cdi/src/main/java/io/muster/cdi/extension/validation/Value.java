@@ -50,6 +50,12 @@ record Value(Set<HeapObject> objects, Set<Nondeterminism> sources, String type) 
                 union(objects, other.objects), union(sources, other.sources), type.equals(other.type) ? type : "");
     }
 
+    /** Returns this value without the objects of a kind. */
+    Value without(Class<? extends HeapObject> kind) {
+        Set<HeapObject> rest = new LinkedHashSet<>(objects);
+        return rest.removeIf(kind::isInstance) ? new Value(rest, sources, type) : this;
+    }
+
     /** Returns this value with the sources of another added. */
     Value dependingOn(Value other) {
         return other.sources.isEmpty() ? this : new Value(objects, union(sources, other.sources), type);
