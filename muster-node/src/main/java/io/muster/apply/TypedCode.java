@@ -70,7 +70,7 @@ record TypedCode(
     }
 
     @Override
-    public Set<String> unchangedSince(CodeOutline recorded) {
+    public Set<String> unchangedSince(CodeOutline recorded, long fingerprint) {
         return formerFingerprints().contains(recorded.reachOf("")) ? Set.of("") : Set.of();
     }
 

@@ -43,6 +43,7 @@ public final class CodeFingerprint {
     private final ArrayDeque<Class<?>> own = new ArrayDeque<>();
     private final ArrayDeque<Class<?>> libraries = new ArrayDeque<>();
     private final Set<String> seen = new HashSet<>();
+    private final Set<Class<?>> hashed = new HashSet<>();
     private Predicate<Class<?>> omitted = Classes::isOfMuster;
     private long hash = 1;
 
@@ -83,15 +84,18 @@ public final class CodeFingerprint {
         return ofBeans(beans, implementations, producers).run(LIBRARIES_OF_BEANS_MAX);
     }
 
+    /** A fingerprint, and the classes whose files it covers. */
+    public record Covered(long fingerprint, Set<Class<?>> classes) {}
+
     /**
      * Returns the fingerprint that versions of Muster without outcome files give to the same beans, provided that
      * the classes of Muster which they hashed have not changed since.
      */
-    public static long former(
+    public static Covered former(
             List<Class<?>> beans, Collection<Class<?>> implementations, Map<Class<?>, List<Class<?>>> producers) {
         CodeFingerprint walk = ofBeans(beans, implementations, producers);
         walk.omitted = type -> type.getName().matches(FORMERLY_OMITTED) && !walk.isOwn(type);
-        return walk.run(LIBRARIES_OF_BEANS_MAX);
+        return new Covered(walk.run(LIBRARIES_OF_BEANS_MAX), walk.hashed);
     }
 
     private static CodeFingerprint ofBeans(
@@ -147,6 +151,7 @@ public final class CodeFingerprint {
         hash = hash * 1_000_003 + type.getName().hashCode();
         summaryOf(type).ifPresent(file -> {
             hash = hash * 1_000_003 + file.checksum();
+            hashed.add(type);
             file.references().stream().filter(name -> !seen.contains(name)).forEach(name -> Classes.load(name, type)
                     .ifPresent(this::add));
         });

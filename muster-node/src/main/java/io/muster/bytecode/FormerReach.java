@@ -52,12 +52,21 @@ public final class FormerReach {
         this.beans = classes.content().roots();
     }
 
-    /** Returns the names of the writes that are certainly unchanged. */
-    public Set<String> unchanged(List<Write> writes, MethodFingerprints fingerprints) {
+    /**
+     * Returns the names of the writes that are certainly unchanged.
+     *
+     * @param identical classes of which the recorded build is known to have had the same files
+     */
+    public Set<String> unchanged(List<Write> writes, MethodFingerprints fingerprints, Set<Class<?>> identical) {
         Set<String> proven = new HashSet<>();
         long others = classes.content().formerSumOfOthers();
         try {
             list();
+            Set<Long> known = new HashSet<>();
+            for (Class<?> type : identical.stream().filter(classes::contains).toList()) {
+                known.add(classes.normalized(type).declaration().hash);
+                classes.normalized(type).methods().values().forEach(method -> known.add(method.hash));
+            }
             for (boolean wide : List.of(false, true)) {
                 List<Walk> walks = new ArrayList<>();
                 for (Write write : writes) {
@@ -69,7 +78,8 @@ public final class FormerReach {
                             || walks.stream()
                                     .filter(other -> Collections.disjoint(other.parts, reach))
                                     .anyMatch(other -> other.rest == walk.rest);
-                    if (confirmed && !reach.isEmpty() && walk.parts.containsAll(reach)) {
+                    if (!reach.isEmpty()
+                            && (known.containsAll(reach) || (confirmed && walk.parts.containsAll(reach)))) {
                         proven.add(walk.write.name);
                     }
                 }

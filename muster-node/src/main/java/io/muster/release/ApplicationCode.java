@@ -70,8 +70,10 @@ public interface ApplicationCode {
     /**
      * Returns the names of the writes that an outline proves unchanged by the rules of an earlier version of Muster.
      * Thread-safe; a call may take long.
+     *
+     * @param fingerprint the {@link #fingerprint} of the build with that outline, or 0 if it is not known
      */
-    default Set<String> unchangedSince(CodeOutline recorded) {
+    default Set<String> unchangedSince(CodeOutline recorded, long fingerprint) {
         return Set.of();
     }
 

@@ -98,8 +98,8 @@ class MachineIdentityTest {
     @Test
     void theFingerprintOfEachReleasedVersionIsRecognized() {
         for (long fingerprint : RELEASED) {
-            assertEquals(Set.of(""), code.unchangedSince(outline(fingerprint)));
-            assertEquals(Set.of(), code.unchangedSince(outline(fingerprint + 1)));
+            assertEquals(Set.of(""), code.unchangedSince(outline(fingerprint), 0));
+            assertEquals(Set.of(), code.unchangedSince(outline(fingerprint + 1), 0));
         }
         assertTrue(recognizes(RELEASED.getFirst(), 0, null));
     }

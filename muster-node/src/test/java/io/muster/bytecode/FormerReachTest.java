@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -58,7 +59,7 @@ class FormerReachTest {
         return new MethodFingerprints(classes, new WriteInputs(classes, List.of()));
     }
 
-    private Set<String> unchanged(String old, String edited, String rates) throws Exception {
+    private Set<String> unchanged(String old, String edited, String rates, String... identical) throws Exception {
         try (URLClassLoader loader = build(APPLICATION.replace(old, edited), rates)) {
             List<Class<?>> beans = List.of(loader.loadClass("shop.Bank"), loader.loadClass("shop.Stock"));
             OwnClasses classes = new OwnClasses(ApplicationContent.of(beans), field -> true);
@@ -70,7 +71,11 @@ class FormerReachTest {
                             each,
                             OF_775DAC3B.getOrDefault(each.getName(), 0L)))
                     .toList();
-            return new FormerReach(classes, Map.of()).unchanged(writes, fingerprints(classes));
+            Set<Class<?>> same = new HashSet<>();
+            for (String name : identical) {
+                same.add(loader.loadClass("shop." + name));
+            }
+            return new FormerReach(classes, Map.of()).unchanged(writes, fingerprints(classes), same);
         }
     }
 
@@ -91,6 +96,12 @@ class FormerReachTest {
     @Test
     void twoWritesProveNothingAboutCodeThatBothReach() throws Exception {
         assertEquals(Set.of(), unchanged("104", "7", "2"));
+    }
+
+    @Test
+    void identicalClassFilesProveAClosedReachThatLiesWithinThem() throws Exception {
+        assertEquals(Set.of("deposit", "withdraw"), unchanged("105", "7", "2", "Bank", "Fee", "Waived"));
+        assertEquals(Set.of(), unchanged("105", "7", "2", "Bank", "Fee"));
     }
 
     @Test

@@ -50,8 +50,8 @@ public final class ReplicaBuilds {
         return new ReplicaBuilds(() -> {});
     }
 
-    /** Returns the fingerprint of the running build, or 0 if it is not known. */
-    long build() {
+    /** Returns the fingerprint of the build that started last, or 0 if it is not known. */
+    public long build() {
         return build;
     }
 

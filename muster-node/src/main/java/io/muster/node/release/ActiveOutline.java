@@ -153,7 +153,12 @@ final class ActiveOutline {
             return List.of();
         }
         LocalRelease release = group.state().release();
-        Set<String> proven = active == null ? Set.of() : release.code().unchangedSince(active.with(release.text()));
+        // A fingerprint does not show whether the text of muster.release has changed.
+        long fingerprint = release.text().isEmpty()
+                ? file.fingerprint(group.id(), view.ledger().active())
+                : 0;
+        Set<String> proven =
+                active == null ? Set.of() : release.code().unchangedSince(active.with(release.text()), fingerprint);
         return changed.stream()
                 .filter(write -> !proven.contains(write) && !proven.contains(""))
                 .toList();
@@ -170,7 +175,7 @@ final class ActiveOutline {
         }
         // Labels came with the present hashes.
         return file.label(group.id(), view.ledger().active()) == null
-                ? "an earlier Muster has hashed them together with libraries, resources and service providers, so a"
+                ? "an earlier Muster has hashed them together with other classes, libraries and resources, so a"
                         + " change of those may count too"
                 : "their code or muster.release differs, or they use injected values, files or libraries, so that"
                         + " any change counts";

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * group = int id, int active release, int count, (int release, bin outline), ...
  * </pre>
  *
- * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline.
+ * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline. The entry with
+ * that number plus 2^48 holds the fingerprint of a release that has no label, as an int64.
  *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
@@ -43,6 +45,7 @@ public final class OutlineFile {
     private static final String NAME = "code-outlines";
     private static final int BYTES_MAX = 64 << 20;
     private static final int OUTLINES_MAX = 16;
+    private static final long FINGERPRINT = 1L << 48;
 
     private static final class Group {
         private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
@@ -135,13 +138,39 @@ public final class OutlineFile {
         put(group, -release, label.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns the fingerprint of a release's code, or 0. */
+    long fingerprint(int group, long release) {
+        byte[] known = get(group, release + FINGERPRINT);
+        return known == null ? 0 : ByteBuffer.wrap(known).getLong();
+    }
+
+    /**
+     * Keeps the fingerprint of the last build, which this start is about to overwrite, if that build is the active
+     * release of a version without labels. The outlines of that version often cannot prove a write unchanged.
+     */
+    void keepFingerprint(int group, LongSupplier ofLastBuild) {
+        long active = active(group);
+        byte[] outline = active == 0 || label(group, active) != null ? null : get(group, active);
+        if (outline != null
+                && get(group, active + FINGERPRINT) == null
+                && Arrays.equals(outline, get(group, LAST_BUILD))) {
+            put(
+                    group,
+                    active + FINGERPRINT,
+                    ByteBuffer.allocate(Long.BYTES)
+                            .putLong(ofLastBuild.getAsLong())
+                            .array());
+            save();
+        }
+    }
+
     /** Adds an outline, which is durable after the next {@link #save}. */
     synchronized void put(int group, long release, byte[] outline) {
         Group known = of(group);
         known.outlines.putLast(release, outline);
         if (known.outlines.size() > OUTLINES_MAX) {
             known.outlines.keySet().stream()
-                    .filter(each -> Math.abs(each) != known.active && each != LAST_BUILD)
+                    .filter(each -> Math.abs(each) % FINGERPRINT != known.active && each != LAST_BUILD)
                     .findFirst()
                     .ifPresent(known.outlines::remove);
         }

@@ -8,6 +8,7 @@ import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
 import io.muster.codes.NodeCodes;
+import io.muster.node.divergence.BuildsFile;
 import io.muster.node.storage.NodeStorage;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -90,6 +91,9 @@ public final class StoredDataCheck {
                 return problem;
             }
         }
+        long directoryId = storage.metadata().metadata().directoryId();
+        outlines.keepFingerprint(
+                id, () -> new BuildsFile(storage.files(), directoryId).of(id).build());
         outlines.put(id, OutlineFile.LAST_BUILD, encoded);
         return null;
     }

@@ -95,10 +95,17 @@ public final class BeanCode {
     }
 
     long formerFingerprint() {
-        return CodeFingerprint.former(roots, implementations, producers);
+        return CodeFingerprint.former(roots, implementations, producers).fingerprint();
     }
 
-    Set<String> unchangedSince(CodeOutline recorded) {
+    Set<String> unchangedSince(CodeOutline recorded, long recordedFingerprint) {
+        List<Class<?>> earlier = beans.stream()
+                .filter(bean ->
+                        recorded.operations().keySet().stream().anyMatch(name -> name.startsWith(bean.name() + ".")))
+                .<Class<?>>map(ReplicatedBean::javaClass)
+                .toList();
+        CodeFingerprint.Covered covered = CodeFingerprint.former(earlier, implementations, producers);
+        Set<Class<?>> identical = covered.fingerprint() == recordedFingerprint ? covered.classes() : Set.of();
         List<FormerReach.Write> writes = new ArrayList<>();
         for (ReplicatedBean<?> bean : beans) {
             for (BeanMethod method : bean.methods()) {
@@ -110,7 +117,8 @@ public final class BeanCode {
             }
         }
         OwnClasses classes = ownClasses(content());
-        return new FormerReach(classes, producers).unchanged(writes, new MethodFingerprints(classes, inputs(classes)));
+        return new FormerReach(classes, producers)
+                .unchanged(writes, new MethodFingerprints(classes, inputs(classes)), identical);
     }
 
     ApplicationContent content() {

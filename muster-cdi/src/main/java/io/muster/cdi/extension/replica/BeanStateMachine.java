@@ -374,8 +374,8 @@ public final class BeanStateMachine
         }
 
         @Override
-        public Set<String> unchangedSince(CodeOutline recorded) {
-            return classes.unchangedSince(recorded);
+        public Set<String> unchangedSince(CodeOutline recorded, long fingerprint) {
+            return classes.unchangedSince(recorded, fingerprint);
         }
 
         @Override
