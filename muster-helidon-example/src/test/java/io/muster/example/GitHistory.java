@@ -1,5 +1,6 @@
 package io.muster.example;
 
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -15,12 +16,16 @@ final class GitHistory {
 
     /**
      * Copies the files that match a path or pattern in a commit to the same paths below a directory.
-     * Skips the test if the checkout lacks the commit.
+     * If the checkout lacks the commit, the test fails under the profile {@code deep}, and is otherwise skipped.
      */
     static void extract(String commit, String path, Path directory) throws IOException, InterruptedException {
         Files.createDirectories(directory);
         Path log = directory.resolve("git.log");
-        assumeTrue(hasCommit(commit, log), "the git history lacks the release " + commit + ": use a full clone");
+        if (!hasCommit(commit, log)) {
+            String reason = "the git history lacks the release " + commit + ": use a full clone";
+            assumeTrue(Boolean.getBoolean("muster.deep"), reason);
+            fail(reason);
+        }
         String tar = directory.resolve("sources.tar").toAbsolutePath().toString();
         Commands.require(CHECKOUT, log, List.of("git", "archive", "-o", tar, commit, path));
         Commands.require(directory, log, List.of("tar", "-xf", tar));

@@ -16,7 +16,6 @@ final class ReleasedExample {
 
     /**
      * Returns the jar of the commit, or the one that the system property {@code muster.upgrade.jar.COMMIT} names.
-     * Skips the test if the checkout lacks the commit.
      */
     static Path jar(String commit) throws IOException, InterruptedException {
         String property = "muster.upgrade.jar." + commit;

@@ -107,7 +107,7 @@ class ReleasedProgramsIT {
     Path root;
 
     @ParameterizedTest
-    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e", "775dac3b"})
+    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f"})
     void theExamplePassesItsOwnTests(String release) throws Exception {
         GitHistory.extract(release, EXAMPLE, root);
         for (String source : NOT_PROGRAMS) {
@@ -121,7 +121,7 @@ class ReleasedProgramsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e", "775dac3b"})
+    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f"})
     void theTestsThatUseOnlyTheApiPass(String release) throws Exception {
         GitHistory.extract(release, "*/src/test/java/*", root);
         List<Path> roots = LIBRARIES.stream()
@@ -148,7 +148,7 @@ class ReleasedProgramsIT {
 
     /** The first release has no archetype. */
     @ParameterizedTest
-    @ValueSource(strings = {"f885d297", "674c547d", "4539715e", "775dac3b"})
+    @ValueSource(strings = {"f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f"})
     void theGeneratedServiceKeepsItsWritesAndKeysWhenItsLeaderIsKilled(String release) throws Exception {
         Path jar = ReleasedProgram.compile(generate(release)).jar("service", "io.helidon.Main");
         List<String> command = ProcessCluster.javaJar(jar, "-XX:TieredStopAtLevel=1");

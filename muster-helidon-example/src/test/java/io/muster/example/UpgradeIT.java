@@ -66,23 +66,21 @@ class UpgradeIT {
     private record Load(AtomicInteger rounds, CompletableFuture<Void> end) {}
 
     @ParameterizedTest
-    @CsvSource({"775dac3b, true", "4539715e, true", "674c547d, false"})
-    void everyAcknowledgedCallTakesEffectOnce(String release, boolean hasClients) throws Exception {
+    @CsvSource({"6b11f25f", "775dac3b", "4539715e"})
+    void everyAcknowledgedCallTakesEffectOnce(String release) throws Exception {
         Path released = ReleasedExample.jar(release);
         for (String id : List.of("n1", "n2", "n3")) {
             install(id, released);
         }
         try (TestSink sink = new TestSink();
                 ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command(sink));
-                ProcessCluster clients = hasClients ? startClient(released, started) : null;
+                ProcessCluster clients = startClient(released, started);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             cluster = started;
             targets = cluster.nodes();
             try {
                 cluster.awaitReady();
-                if (hasClients) {
-                    addClient(clients, callers);
-                }
+                addClient(clients, callers);
                 Load orders = start(callers, this::order);
                 Load deposits = start(callers, this::deposit);
                 start(callers, round -> lock());
@@ -93,11 +91,9 @@ class UpgradeIT {
                 checkOrders(orders.rounds().get(), sink);
                 checkDeposits(deposits.rounds().get());
                 cluster.awaitReady();
-                if (hasClients) {
-                    checkClient(clients, sink);
-                }
+                checkClient(clients, sink);
             } catch (AssertionError | RuntimeException e) {
-                throw cluster.failure(hasClients ? clients.failure(e) : e);
+                throw cluster.failure(clients.failure(e));
             } finally {
                 loading = false;
                 callers.shutdownNow();

@@ -91,7 +91,10 @@ class OldServicesTest {
         "4539715e/compressed.zip, true",
         "775dac3b/log.zip, false",
         "775dac3b/snapshots.zip, true",
-        "775dac3b/compressed.zip, true"
+        "775dac3b/compressed.zip, true",
+        "6b11f25f/log.zip, false",
+        "6b11f25f/snapshots.zip, true",
+        "6b11f25f/compressed.zip, true"
     })
     void aClusterFinishesTheWorkInItsDirectories(String archive, boolean snapshots) throws Exception {
         unpack(archive);
@@ -117,7 +120,9 @@ class OldServicesTest {
         "4539715e/backup.zip",
         "4539715e/encrypted-backup.zip",
         "775dac3b/backup.zip",
-        "775dac3b/encrypted-backup.zip"
+        "775dac3b/encrypted-backup.zip",
+        "6b11f25f/backup.zip",
+        "6b11f25f/encrypted-backup.zip"
     })
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
         unpack(archive);
@@ -134,7 +139,13 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"f885d297/backup.zip", "674c547d/backup.zip", "4539715e/backup.zip", "775dac3b/backup.zip"})
+    @CsvSource({
+        "f885d297/backup.zip",
+        "674c547d/backup.zip",
+        "4539715e/backup.zip",
+        "775dac3b/backup.zip",
+        "6b11f25f/backup.zip"
+    })
     void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
         unpack(archive);
         // Its factory would start a real node instead of the simulated one.
@@ -155,7 +166,9 @@ class OldServicesTest {
         "4539715e/log.zip",
         "4539715e/snapshots.zip",
         "775dac3b/log.zip",
-        "775dac3b/snapshots.zip"
+        "775dac3b/snapshots.zip",
+        "6b11f25f/log.zip",
+        "6b11f25f/snapshots.zip"
     })
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
         unpack(archive);
@@ -173,7 +186,14 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4539715e/log.zip", "4539715e/snapshots.zip", "775dac3b/log.zip", "775dac3b/snapshots.zip"})
+    @CsvSource({
+        "4539715e/log.zip",
+        "4539715e/snapshots.zip",
+        "775dac3b/log.zip",
+        "775dac3b/snapshots.zip",
+        "6b11f25f/log.zip",
+        "6b11f25f/snapshots.zip"
+    })
     void aFullShardKeepsTheSameResultsAndReceipts(String archive) throws IOException {
         unpack(archive);
         try (ReleasedFullShard shard = new ReleasedFullShard(root)) {
@@ -184,7 +204,7 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip"})
+    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip", "6b11f25f/log.zip", "6b11f25f/snapshots.zip"})
     void anOldFailureCanBeRepairedAndADroppedOneStaysListed(String archive) throws Exception {
         unpack(archive);
         try (ReleasedLevel5 shard = new ReleasedLevel5(root, false)) {
@@ -193,11 +213,20 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip"})
+    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip", "6b11f25f/log.zip", "6b11f25f/snapshots.zip"})
     void anOldFailureKeepsItsTimeAndItsRetention(String archive) throws Exception {
         unpack(archive);
         try (ReleasedLevel5 shard = new ReleasedLevel5(root, false)) {
             shard.expire();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6b11f25f/log.zip", "6b11f25f/snapshots.zip"})
+    void aFollowUpRunsAndARejectionExpires(String archive) throws IOException {
+        unpack(archive);
+        try (ReleasedLevel6 shard = new ReleasedLevel6(root, false)) {
+            shard.finish();
         }
     }
 

@@ -120,6 +120,7 @@ public final class ServicesRecorder {
         String pages = ReleasedFullShard.record(root, START, snapshots);
         ShiftedClock.set(START);
         recordStream(root, snapshots);
+        new ReleasedLevel6(root, true).record(snapshots);
         ServicesRecorder recorder = new ServicesRecorder(root, compressed ? compression(backup) : Map.of());
         recorder.facts.put("pages", pages);
         recorder.record();
@@ -179,7 +180,7 @@ public final class ServicesRecorder {
         recordWorkflows(node.workflows());
         level3.record(cluster);
         level4.record(node, facts);
-        facts.put("level", "5");
+        facts.put("level", "6");
         await("three calls block", () -> code.keys.size() == 3);
         facts.putAll(code.keys);
         facts.put("placement", cluster.placement());
