@@ -381,9 +381,12 @@ public interface Administration {
      * Lets a release take the state although it has no place for some stored values, which the switch then discards.
      * {@link ReleaseStatus#warning} names them. Take a backup first.
      *
+     * <p>If {@link #forceRelease} has listed dropped or changed writes on this node, this method accepts exactly that
+     * list instead, until the node stops.
+     *
      * @param group the group name
      * @param timeout the maximum time to wait
-     * @throws ServiceException if no release has failed its trial for that reason
+     * @throws ServiceException if no release has failed its trial for that reason, and no such list exists
      */
     default void acceptLoss(String group, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " has no releases");
@@ -391,14 +394,23 @@ public interface Administration {
 
     /**
      * Ends a switch that waits for a node of the active release. This node applies the writes after its snapshot with
-     * its own code, so their effects may differ from what their callers were told. It drops those that it does not
-     * know.
+     * its own code to a copy of the state, and compares their results with those that the members have recorded. It
+     * counts a call once more, under a prefixed name, in these cases:
+     *
+     * <ul>
+     *   <li>{@code "dropped: "}: the call is not applied, because this code does not know it, or because it had failed
+     *       and such a call would now succeed. Lost values and a switch that no snapshot covers are listed so too.
+     *   <li>{@code "changed: "}: its result or exception differs.
+     *   <li>{@code "unchecked: "}: no result is recorded, or the write has none and its code may have changed.
+     * </ul>
+     *
+     * <p>The first two need {@link #acceptLoss} on this node. Equal results do not prove equal effects on the state.
      *
      * @param group the group name
-     * @param dryRun whether only to list the writes
+     * @param dryRun whether to discard the copy, and only list the writes
      * @param timeout the maximum time to wait
-     * @return how often each write is applied again, by its name
-     * @throws ServiceException if no switch waits, or if this node does not run the next release
+     * @return how often each write is applied again, by its name; and the prefixed counts
+     * @throws ServiceException if no switch waits, this node does not run the next release, or a loss is not accepted
      */
     default SortedMap<String, Long> forceRelease(String group, boolean dryRun, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " has no releases");

@@ -89,9 +89,9 @@ final class ReleaseVerbs implements Callable<Integer> {
 
     @Command(
             name = "accept-loss",
-            description = "Lets a release discard the values that its trial names. Take a backup first.")
+            description = "Accepts the loss that a trial or force has listed. Take a backup first.")
     void acceptLoss(@Option(names = "--group", paramLabel = "GROUP", description = GROUP) @Nullable String group) {
-        cli.output.change("the switch to that release will discard the values", () -> releases()
+        cli.output.change("the switch to that release will discard the values or writes", () -> releases()
                 .acceptLoss(group));
     }
 
@@ -107,7 +107,7 @@ final class ReleaseVerbs implements Callable<Integer> {
                     @Nullable
                     String confirmation) {
         ReleaseOperations.Replay replay =
-                cli.output.during("reading the log", () -> releases().force(group, confirmation));
+                cli.output.during("replaying the log", () -> releases().force(group, confirmation));
         cli.output.either(replay, () -> {
             cli.output.line("node " + replay.node() + (confirmation == null ? " would apply" : " has applied")
                     + " these writes of group " + replay.group() + " again, with release " + replay.release());
@@ -116,9 +116,10 @@ final class ReleaseVerbs implements Callable<Integer> {
         if (confirmation != null) {
             return 0;
         }
-        cli.output.note("Nothing has changed. The effects of these writes may differ from what their callers were told,"
-                + " and unknown ones are dropped. To avoid that, start the previous build on one node. To go on,"
-                + " repeat the command with --confirm " + replay.release());
+        cli.output.note("Nothing has changed. Dropped and changed writes contradict what their callers were told, and"
+                + " unchecked ones may. To avoid that, start the previous build on one node. To go on, run 'muster"
+                + " release accept-loss' if any is dropped or changed, and repeat this command with --confirm "
+                + replay.release());
         return MusterCli.FAILED;
     }
 }

@@ -202,6 +202,12 @@ class ReleaseVerbsTest {
                     cluster.muster(MusterCli.FAILED, "release", "force", "--confirm", "yes")
                             .err(),
                     "must be the next release");
+            assertContains(listed.out(), "changed: ");
+            assertContains(
+                    cluster.muster(MusterCli.FAILED, "release", "force", "--confirm", next)
+                            .err(),
+                    "accept-loss");
+            cluster.muster("release", "accept-loss");
             assertFalse(cluster.on("n2").node().glance("default").ready());
 
             assertContains(cluster.muster("release", "force", "--confirm", next), "has applied");

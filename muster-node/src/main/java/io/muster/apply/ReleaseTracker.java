@@ -40,6 +40,7 @@ public final class ReleaseTracker {
     private @Nullable StandIn standIn;
     private @Nullable Trial trial;
     private long prepared;
+    private boolean leavesOut;
 
     /**
      * An instruction to apply the commands of another release with this node's code.
@@ -146,6 +147,11 @@ public final class ReleaseTracker {
         runsActiveRelease = order.opened == 0;
     }
 
+    /** Sets whether a replay skips the next commands, as it skips those that its code does not know. */
+    public void leaveOut(boolean now) {
+        leavesOut = now;
+    }
+
     private boolean runs(long release) {
         return release == (standIn == null ? local().id() : standIn.release);
     }
@@ -162,6 +168,9 @@ public final class ReleaseTracker {
     String unknownPart(Envelope.Command command, CommandRunner runner) {
         if (ledger.active() == 0) {
             return null;
+        }
+        if (leavesOut) {
+            return "this call";
         }
         for (byte[] each : command.commands()) {
             String unknown = runner.unknownPart(local().code(), each);

@@ -13,6 +13,7 @@ import io.muster.codec.state.Precopy;
 import io.muster.codec.type.Losses;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
+import io.muster.release.HookBuffers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -31,11 +32,12 @@ record TypedCode(
         String name,
         TypeCodec<Object> commands,
         MachineState state,
+        HookBuffers buffers,
         AtomicReference<@Nullable ApplicationContent> scanned)
         implements ApplicationCode {
 
-    TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state) {
-        this(machine, name, commands, state, new AtomicReference<>());
+    TypedCode(Class<?> machine, String name, TypeCodec<Object> commands, MachineState state, HookBuffers buffers) {
+        this(machine, name, commands, state, buffers, new AtomicReference<>());
     }
 
     /** Returns the application's files. Only the first call walks the code. */
@@ -150,6 +152,16 @@ record TypedCode(
 
     private SortedMap<String, LiveState> fields() {
         return new TreeMap<>(state instanceof MachineState.ByFields saved ? Map.of("", saved.state()) : Map.of());
+    }
+
+    @Override
+    public boolean isFailure(byte[] result) {
+        return TypedResults.isFailure(result);
+    }
+
+    @Override
+    public void discardReplay() {
+        buffers.reset();
     }
 
     @Override

@@ -214,7 +214,7 @@ public final class TypedStateMachine
         String name = machine.codeVersion();
         return name == null || state.unsavable() != null
                 ? null
-                : new TypedCode(machine.getClass(), name, commands, state);
+                : new TypedCode(machine.getClass(), name, commands, state, buffers);
     }
 
     /** Returns the wrapped state machine. */

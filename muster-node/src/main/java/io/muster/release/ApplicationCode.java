@@ -156,4 +156,12 @@ public interface ApplicationCode {
 
     /** Discards the data that the commands of a failed batch have collected for the batch hook. */
     default void discardBatch() {}
+
+    /** Discards what the commands of a replay without effect have collected for observers and the batch hook. */
+    default void discardReplay() {}
+
+    /** Returns whether the result of a command is an exception. */
+    default boolean isFailure(byte[] result) {
+        return false;
+    }
 }

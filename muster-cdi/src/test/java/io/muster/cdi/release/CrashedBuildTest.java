@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,15 +46,19 @@ class CrashedBuildTest {
 
     /** Leaves the files as a kill would, directly after a deposit. Returns the balance. */
     private long killAfterAWrite() throws IOException {
-        cluster.startAll(First.Bank.class);
+        return killAfter(First.Bank.class, bank -> bank.deposit("ada", 5_000));
+    }
+
+    private <B, R> R killAfter(Class<B> bean, Function<B, R> write) throws IOException {
+        cluster.startAll(bean);
         cluster.await(1, () -> cluster.status(1).snapshotIndex() > 0);
         Path data = directory.resolve("n1");
         Path copy = directory.resolve("copy");
-        long balance;
+        R result;
         long snapshot;
         do {
             snapshot = cluster.status(1).snapshotIndex();
-            balance = cluster.on(1, First.Bank.class).deposit("ada", 5_000);
+            result = write.apply(cluster.on(1, bean));
             Directories.delete(Files.createDirectories(copy));
             try (Stream<Path> files = Files.walk(data)) {
                 for (Path file : files.toList()) {
@@ -64,7 +69,7 @@ class CrashedBuildTest {
         cluster.stop(1);
         Directories.delete(data);
         Files.move(copy, data);
-        return balance;
+        return result;
     }
 
     @Test
@@ -81,6 +86,21 @@ class CrashedBuildTest {
         assertTrue(cluster.awaitReason(1, "MUSTER-0612").contains("may have changed Bank.deposit(String,long)"));
         cluster.startAll(First.Bank.class);
         assertEquals(balance, cluster.on(1, First.Bank.class).balance("ada"));
+    }
+
+    @Test
+    void aForcedHotfixGivesAFailedCallNoEffect() throws IOException {
+        killAfter(Original.class, shelf -> assertThrows(Editions.Full.class, () -> shelf.check(-1)));
+        cluster.start(1, Editions.Lenient.class);
+        cluster.awaitReason(1, "MUSTER-0612");
+
+        assertEquals(
+                Map.of("dropped: failed calls of Shelf.check(int)", 1L),
+                cluster.administration(1).forceRelease(GROUP, true, BeanCluster.TIMEOUT));
+        cluster.administration(1).acceptLoss(GROUP, BeanCluster.TIMEOUT);
+        cluster.administration(1).forceRelease(GROUP, false, BeanCluster.TIMEOUT);
+        cluster.awaitReady(1);
+        assertEquals(0, cluster.on(1, Editions.Lenient.class).count());
     }
 
     @Test

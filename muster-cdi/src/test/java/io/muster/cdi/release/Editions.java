@@ -53,6 +53,16 @@ final class Editions {
         }
     }
 
+    /** Changes the state where the original throws. */
+    @Replicated("Shelf")
+    public static class Lenient extends Original {
+        @Write
+        @Override
+        public void check(int limit) {
+            stock(1, 1);
+        }
+    }
+
     /** The same writes in another release. */
     @Replicated("Shelf")
     public static class Extended extends Original {

@@ -149,7 +149,7 @@ final class ActiveOutline {
         List<String> changed = writes.stream()
                 .filter(write -> own == null || active == null || !own.appliesLike(active, write))
                 .toList();
-        if (changed.isEmpty() || isSameBuild(view)) {
+        if (changed.isEmpty()) {
             return List.of();
         }
         LocalRelease release = group.state().release();

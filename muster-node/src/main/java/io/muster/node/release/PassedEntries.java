@@ -1,18 +1,17 @@
 package io.muster.node.release;
 
-import io.muster.apply.Envelope;
 import io.muster.node.state.ReleaseView;
+import io.muster.node.state.ReplayInput;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
-import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.Switch;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +27,7 @@ final class PassedEntries {
     private final long last;
     private final List<Entry> entries = new ArrayList<>();
     private @Nullable CompletableFuture<List<Entry>> page;
+    private @Nullable RecordedOutcomes outcomes;
     private long bytes;
 
     PassedEntries(ReleasedGroup group, ReleaseView view, Switch pending) {
@@ -40,7 +40,7 @@ final class PassedEntries {
     }
 
     /**
-     * Continues to read the log, and returns whether all entries have been read.
+     * Continues to read the log, and returns whether all entries and their recorded outcomes have been read.
      *
      * @throws IllegalStateException if they cannot be read
      */
@@ -61,7 +61,10 @@ final class PassedEntries {
             page = group.read(first + entries.size(), last);
             var unused = page.thenRun(wake);
         }
-        return page == null;
+        if (page == null && outcomes == null) {
+            outcomes = new RecordedOutcomes(group, entries, wake);
+        }
+        return outcomes != null && outcomes.collect();
     }
 
     /** Returns how often each write of the active release is among the entries. */
@@ -69,26 +72,21 @@ final class PassedEntries {
         SortedMap<String, Long> writes = new TreeMap<>();
         for (Entry entry : entries) {
             if (entry.kind() == EntryKind.COMMAND && entry.index() > opened && entry.index() < seal) {
-                Envelope.commands(entry.payload().toArray())
-                        .forEach(each -> writes.merge(describe(each), 1L, Long::sum));
+                ReplayInput.writesOf(entry, group.state().handler()).forEach(each -> writes.merge(each, 1L, Long::sum));
             }
         }
         return writes;
     }
 
-    private String describe(byte[] command) {
-        try {
-            return group.state().handler().describe(command);
-        } catch (RuntimeException e) {
-            return "a malformed command";
-        }
-    }
-
-    /**
-     * Builds a base by applying the entries with this node's code. {@code changed} tells whether that code may apply
-     * some write differently from the active release.
-     */
-    CompletableFuture<List<Payload>> replay(boolean changed, LongConsumer running) {
-        return group.tasks().baseOfReplay(seal, from, entries, changed, running);
+    /** Returns the input of a replay, once {@link #read} has returned true. A call may take long. */
+    ReplayInput input(ActiveOutline outline, ReleaseView view) {
+        boolean same = outline.isSameBuild(view);
+        return new ReplayInput(
+                seal,
+                from,
+                entries,
+                Objects.requireNonNull(outcomes)::at,
+                same ? List.of() : outline.changed(view, writes().keySet()),
+                same);
     }
 }

@@ -53,6 +53,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final SnapshotKeeper snapshots;
     private final ReleaseHealth health;
     private final ReleaseLog log;
+    private final ReplayConsent consent = new ReplayConsent();
     private final Repeater repeater;
     private final AtomicBoolean started = new AtomicBoolean();
     private final Map<Class<?>, Proposed> proposed = new HashMap<>();
@@ -112,6 +113,14 @@ final class ReleaseAgent implements ReleasedState.Observer {
         return labels;
     }
 
+    ActiveOutline outline() {
+        return outline;
+    }
+
+    ReplayConsent consent() {
+        return consent;
+    }
+
     Donor donor() {
         return donor;
     }
@@ -167,6 +176,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private Optional<Duration> run() {
         if (ended.getAsBoolean()) {
+            group.outcomes().close();
             return Optional.empty();
         }
         try {

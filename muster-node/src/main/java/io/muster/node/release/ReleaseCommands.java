@@ -5,7 +5,9 @@ import io.muster.ServiceException;
 import io.muster.ServiceException.Reason;
 import io.muster.codes.NodeCodes;
 import io.muster.node.call.LockedSection;
+import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleaseView;
+import io.muster.node.state.ReplayFindings;
 import io.muster.raft.Payload;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** Runs one operator command that lets a waiting release switch proceed. Runs on the caller's thread. */
 public final class ReleaseCommands {
@@ -63,12 +66,17 @@ public final class ReleaseCommands {
         });
     }
 
-    /** Allows a release whose trial failed because it would lose values to load the state without those values. */
+    /** Accepts the losses that {@link #force} has listed, or else those for which a release has failed its trial. */
     public void acceptLoss() {
+        Switch pending = group.view().ledger().pending();
+        if (pending != null && agent.consent().accept(pending.seal())) {
+            return;
+        }
         long target = group.view().ledger().announcements().values().stream()
                 .filter(each -> each.problem().startsWith(Trial.LOSS))
                 .max(Comparator.comparingLong(ReleaseLedger.Announcement::since))
-                .orElseThrow(() -> refused("no release has failed its trial because it would lose values"))
+                .orElseThrow(() -> refused("no release has failed its trial because it would lose values, and"
+                        + " 'muster release force' has listed no loss on this node"))
                 .release();
         await("the consent was not logged", () -> group.propose(new ReleaseEntry.AcceptLoss(target)), () -> {
             ReleaseLedger ledger = group.view().ledger();
@@ -78,7 +86,7 @@ public final class ReleaseCommands {
 
     /**
      * Ends a switch that has no base, by applying the commands after this node's snapshot with this node's code.
-     * Returns how often each write is among these commands.
+     * Returns what that replay has found.
      */
     public SortedMap<String, Long> force(boolean dryRun) {
         ReleaseView view = group.view();
@@ -101,8 +109,19 @@ public final class ReleaseCommands {
         } catch (IllegalStateException e) {
             throw refused(String.valueOf(e.getMessage()));
         }
+        Predicate<ReplayFindings> wanted = found -> !dryRun && agent.consent().covers(pending.seal(), found.losses());
+        ReleaseTasks.Replayed replayed = result(
+                "the writes were not replayed",
+                group.tasks().replay(tail.input(agent.outline(), view), true, wanted, index -> {}));
+        List<String> losses = replayed.findings().losses();
+        agent.consent().onListed(pending.seal(), losses);
         if (!dryRun) {
-            List<Payload> base = result("the writes were not replayed", tail.replay(true, index -> {}));
+            List<Payload> base = replayed.base();
+            if (base == null) {
+                throw refused("the replay would contradict what callers were told, with " + TailReplay.some(losses)
+                        + ". Start the previous build on one node, or run 'muster release accept-loss' on this node"
+                        + " and repeat this command");
+            }
             agent.donor().offer(pending.seal(), base);
             await(
                     "the switch had not ended",
@@ -112,7 +131,7 @@ public final class ReleaseCommands {
                 throw refused("the switch was aborted, " + group.view().ledger().abortReason());
             }
         }
-        return tail.writes();
+        return replayed.findings().calls();
     }
 
     private <T> T result(String what, CompletableFuture<T> future) {

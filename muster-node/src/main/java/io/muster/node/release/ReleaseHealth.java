@@ -279,8 +279,8 @@ final class ReleaseHealth {
                 + " waits for a node of release " + labels.describe(ledger.active())
                 + ", because no snapshot here or on a reachable member covers its writes up to index "
                 + pending.lastCommand() + (reason == null ? "" : ", and " + reason)
-                + ". Start the previous build on one node, as 'kubectl rollout undo' does."
-                + " 'muster release force' replays these writes with the new code instead";
+                + ". Start the previous build on one node, as 'kubectl rollout undo' does, with more heap if it"
+                + " ran out. 'muster release force' shows what a replay with the new code would lose";
     }
 
     private String failedTrial(long release, String node, String problem) {

@@ -8,6 +8,8 @@ import io.muster.node.remote.ReplicaReads;
 import io.muster.node.resync.Resync;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *                                  no wanted release, and answer with no outline.
  *                                  If wanted is the negated release of the node, what {@link ReleaseLabels}
  *                                  encodes takes the place of the outline
+ * 1 release, 0, int index, count   the release, and then those slots of the node's outcome file. Versions without
+ *                                  that file answer with the release alone
  * 2 snapshot, int least index      how versions without standings ask for {@link Resync#answer}
  * </pre>
  */
@@ -29,7 +33,18 @@ final class ReleaseRequests {
 
     /** Asks a node for its release, and for the outline of the release {@code wanted} unless that is 0. */
     static CompletableFuture<byte[]> askRelease(ReleasedGroup group, String node, long wanted, Duration timeout) {
-        byte[] request = ReplicaReads.request(group.id(), RELEASE, out -> out.integer(wanted));
+        return ask(group, node, out -> out.integer(wanted), timeout);
+    }
+
+    /** Asks a node for the outcomes of some entries. In the answer, they take the place of the {@link #outline}. */
+    static CompletableFuture<byte[]> askOutcomes(
+            ReleasedGroup group, String node, long first, int count, Duration timeout) {
+        return ask(group, node, out -> LongStream.of(0, first, count).forEach(out::integer), timeout);
+    }
+
+    private static CompletableFuture<byte[]> ask(
+            ReleasedGroup group, String node, Consumer<Packer> body, Duration timeout) {
+        byte[] request = ReplicaReads.request(group.id(), RELEASE, body);
         return group.host().system().withCallbacks(() -> group.requests()
                 .send(node, ReplicaReads.TOPIC, request, timeout));
     }
@@ -63,7 +78,9 @@ final class ReleaseRequests {
         long wanted = in.isAtEnd() ? 0 : in.integer();
         byte[] outline =
                 wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);
-        if (outline != null && outline.length < Requests.BODY_BYTES_MAX - 1024) {
+        if (wanted == 0 && !in.isAtEnd()) {
+            out.binary(group.outcomes().read(in.integer(), in.integer(0, RecordedOutcomes.PAGE)));
+        } else if (outline != null && outline.length < Requests.BODY_BYTES_MAX - 1024) {
             out.binary(outline);
         }
         return CompletableFuture.completedFuture(out.toByteArray());

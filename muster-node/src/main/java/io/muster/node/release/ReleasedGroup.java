@@ -7,6 +7,7 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.MemberInfo;
 import io.muster.node.standing.ReplicaStanding;
+import io.muster.node.state.OutcomeFile;
 import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
@@ -19,12 +20,14 @@ import java.util.List;
 /** One group that can switch between releases. Thread-safe. */
 final class ReleasedGroup extends GroupAccess {
     private final ReleaseTasks tasks;
+    private final OutcomeFile outcomes;
     private final ReleaseKey.Mode mode;
 
     /** Creates the group. {@code mode} is {@code OFF} if {@code muster.release} is unset and the cluster is not new. */
-    ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, ReleaseKey.Mode mode) {
+    ReleasedGroup(LocalGroup local, NodeAccess access, ReleaseTasks tasks, OutcomeFile outcomes, ReleaseKey.Mode mode) {
         super(local, access);
         this.tasks = tasks;
+        this.outcomes = outcomes;
         this.mode = mode;
     }
 
@@ -46,6 +49,10 @@ final class ReleasedGroup extends GroupAccess {
     /** Returns whether this node uses the development preset, and so must start without an operator's help. */
     boolean isForDevelopment() {
         return node().config().preset() == Preset.DEVELOPMENT;
+    }
+
+    OutcomeFile outcomes() {
+        return outcomes;
     }
 
     ReleaseTasks tasks() {

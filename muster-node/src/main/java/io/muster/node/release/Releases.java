@@ -11,6 +11,7 @@ import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.remote.RemoteGroup;
+import io.muster.node.state.OutcomeFile;
 import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleasedState;
 import io.muster.node.storage.NodeStorage;
@@ -68,7 +69,12 @@ public final class Releases {
                 int id = local.driver().id();
                 ReleaseTasks tasks = new ReleaseTasks(
                         id, state, access.loop().applier(id), storage.snapshots(), chunkBytes(node.config()));
-                agents.put(name, connect(new ReleasedGroup(local, access, tasks, modeOf(name, state)), process));
+                OutcomeFile outcomes = new OutcomeFile(storage.files(), id);
+                if (durable) {
+                    state.recordIn(outcomes);
+                }
+                agents.put(
+                        name, connect(new ReleasedGroup(local, access, tasks, outcomes, modeOf(name, state)), process));
             }
         });
         outlines.save();
@@ -203,6 +209,7 @@ public final class Releases {
     /** Wakes the agents, so that they notice that the node is stopping and end. */
     public void stop() {
         agents.values().forEach(ReleaseAgent::wake);
+        agents.values().forEach(agent -> agent.group().outcomes().close());
     }
 
     /**

@@ -1,20 +1,22 @@
 package io.muster.node.release;
 
 import io.muster.node.env.NodeLogger;
+import io.muster.node.state.ReleaseTasks;
 import io.muster.node.state.ReleaseView;
+import io.muster.node.state.ReplayInput;
 import io.muster.raft.Payload;
 import io.muster.release.Switch;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the base of a switch by replaying this standby's log. This is needed when no node of the active release runs
- * and no snapshot covers its last writes. Except in development, this build must have changed none of those writes.
+ * and no snapshot covers its last writes. Except in development, this build must have changed none of those writes,
+ * the replay must cross no switch, and it must contradict no recorded outcome.
  * Confined to the {@code ReleaseAgent}, except for {@link #obstacle}.
  */
 final class TailReplay {
@@ -27,7 +29,7 @@ final class TailReplay {
     private volatile long seal;
     private boolean known;
     private @Nullable PassedEntries tail;
-    private @Nullable CompletableFuture<List<Payload>> base;
+    private @Nullable CompletableFuture<ReleaseTasks.Replayed> base;
     private String replayed = "";
     private volatile @Nullable String obstacle;
     private volatile @Nullable Running running;
@@ -92,31 +94,57 @@ final class TailReplay {
             obstacle = "its replay has failed: " + base.exceptionNow().getMessage();
             return null;
         }
+        ReleaseTasks.Replayed done = base.resultNow();
+        if (done.base() == null) {
+            obstacle = "its replay contradicts that release, with "
+                    + some(done.findings().losses());
+            return null;
+        }
         if (!replayed.isEmpty()) {
             LOG.log(Level.INFO, "group " + group.name() + " has replayed " + replayed);
             replayed = "";
         }
-        return base.resultNow();
+        return done.base();
+    }
+
+    /** Joins the first few texts for a message. */
+    static String some(List<String> texts) {
+        return String.join(", ", texts.subList(0, Math.min(texts.size(), NAMES_MAX)))
+                + (texts.size() > NAMES_MAX ? " and more" : "");
     }
 
     private void begin(ReleaseView view, PassedEntries read, Runnable wake) {
-        SortedMap<String, Long> writes = read.writes();
-        List<String> changed = outline.changed(view, writes.keySet());
-        String names = String.join(", ", changed.subList(0, Math.min(changed.size(), NAMES_MAX)));
+        ReplayInput input = read.input(outline, view);
+        List<String> changed = input.changed();
+        String names = some(changed);
         if (!changed.isEmpty() && !group.isForDevelopment()) {
             // A later step may try again, because a member that starts later may know the outline of the active
             // release.
             obstacle = "this build may have changed " + names + " (" + outline.doubt(view) + ")";
             return;
         }
-        long count = writes.values().stream().mapToLong(Long::longValue).sum();
+        long opened = view.ledger().opened();
+        // Without a snapshot, nothing tells which of this build's migrations had run before the writes.
+        boolean crosses = input.crossesSwitch(opened)
+                || (!input.covers(opened) && group.state().release().code().migration() != null);
+        if (crosses && !group.isForDevelopment()) {
+            obstacle = "this build may have changed the outcome of the switch at index " + opened
+                    + ", which no snapshot holds";
+            return;
+        }
+        long count = read.writes().values().stream().mapToLong(Long::longValue).sum();
         replayed = count + " writes with the new code"
                 + (changed.isEmpty()
                         ? ", which has changed none of them"
                         : ", because muster.preset is development. It may have changed " + names);
         obstacle = null;
         tail = null;
-        base = read.replay(!changed.isEmpty(), index -> running = index == 0 ? null : new Running(index, group.now()));
+        base = group.tasks()
+                .replay(
+                        input,
+                        crosses || !changed.isEmpty(),
+                        found -> found.losses().isEmpty() || group.isForDevelopment(),
+                        index -> running = index == 0 ? null : new Running(index, group.now()));
         var unused = base.whenComplete((chunks, failure) -> wake.run());
     }
 }

@@ -226,7 +226,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         if (detector != null) {
             detector.onApplied(entry, result, state);
         }
-        onApplied(entry);
+        onApplied(entry, result);
         return result;
     }
 
@@ -285,7 +285,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     }
 
     /** Called under the exclusive lock after each entry. */
-    void onApplied(Entry entry) {}
+    void onApplied(Entry entry, Applied result) {}
 
     public ApplyTracer tracer() {
         return tracer;

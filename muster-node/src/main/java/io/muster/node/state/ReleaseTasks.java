@@ -1,29 +1,22 @@
 package io.muster.node.state;
 
-import io.muster.apply.ReleaseTracker;
 import io.muster.apply.ReplicatedState;
-import io.muster.apply.VoidDecision;
 import io.muster.codec.state.Precopy;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.LockedSection;
-import io.muster.raft.Entry;
 import io.muster.raft.Payload;
 import io.muster.raft.SnapshotMark;
 import io.muster.release.ChunkBuffer;
-import io.muster.release.ReleaseLedger;
 import io.muster.release.Switch;
-import io.muster.release.Trial;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -130,76 +123,59 @@ public record ReleaseTasks(
         });
     }
 
+    /** What a replay has found, and its base if that was wanted. */
+    public record Replayed(
+            ReplayFindings findings, @Nullable List<Payload> base) {}
+
     /**
-     * Builds a base by applying the entries of another release with this standby's code.
+     * Applies the entries of another release with this standby's code.
      *
-     * @param from the snapshot to begin with, or null if the entries begin at index 1
-     * @param entries the entries to apply; those after the seal only tell which writes are voided
-     * @param changed whether the code of the writes may have changed. If so, that code expects the migrated state. If
+     * @param forced whether the code of the writes may have changed. If so, that code expects the migrated state. If
      *     not, the replay must give the results that a replica would have given
+     * @param wanted decides whether the state becomes a base; otherwise the replay has no effect
      * @param running receives the index of each entry before it runs, and 0 after the last
      */
-    public CompletableFuture<List<Payload>> baseOfReplay(
-            long seal, @Nullable SnapshotMark from, List<Entry> entries, boolean changed, LongConsumer running) {
+    public CompletableFuture<Replayed> replay(
+            ReplayInput input, boolean forced, Predicate<ReplayFindings> wanted, LongConsumer running) {
         return submit(exclusively(progress -> {
-            ReleaseLedger ledger = requirePending(seal);
+            requirePending(input.seal());
             if (!state.tracker().takeHandler()) {
                 throw new IllegalStateException("the switch has got its base meanwhile");
             }
-            boolean crossesSwitch = from == null || from.last().index() < ledger.opened();
-            if (!changed && crossesSwitch && state.release().code().migration() != null) {
-                // The log holds the state from before the active release's migrations, and this build may have further
-                // ones.
-                throw new IllegalStateException("no snapshot holds the outcome of the last migration");
-            }
-            Map<Long, VoidDecision> decisions = new TreeMap<>();
-            entries.stream()
-                    .map(VoidDecision::of)
-                    .filter(Objects::nonNull)
-                    .forEach(each -> decisions.put(each.content().first(), each));
-            ReplicatedState replay = state.state().sibling().decidedBy(decisions::get);
-            replay.releases().standIn(new ReleaseTracker.StandIn(ledger.active(), ledger.opened(), changed));
-            if (from != null) {
-                try (SnapshotReader reader = open(from)) {
-                    replay.load(progress.with(reader));
+            CheckedReplay replay = new CheckedReplay(state, input, forced, running);
+            List<Payload> base = null;
+            try {
+                ReplicatedState copy = replay.run(empty -> load(empty, input.from(), progress), progress);
+                if (wanted.test(replay.findings())) {
+                    ChunkBuffer out = new ChunkBuffer(chunkBytes);
+                    copy.save(progress.with(out));
+                    if (!forced) {
+                        replay.claim();
+                    }
+                    base = out.finish();
+                }
+                return new Replayed(replay.findings(), base);
+            } finally {
+                if (base == null) {
+                    state.release().code().discardReplay();
                 }
             }
-            for (Entry entry : entries) {
-                progress.recordProgress();
-                if (entry.index() < seal) {
-                    running.accept(entry.index());
-                    replay.apply(entry);
-                }
-            }
-            running.accept(0);
-            Trial loaded = replay.releases().trial();
-            String problem = loaded == null
-                    ? null
-                    : loaded.problem(ledger.acceptsLossBy(state.release().id()));
-            if (problem != null) {
-                throw new IllegalStateException(problem);
-            }
-            ChunkBuffer out = new ChunkBuffer(chunkBytes);
-            replay.save(progress.with(out));
-            long covered =
-                    Math.max(ledger.opened(), from == null ? 0 : from.last().index());
-            ApplyGate gate = state.gate();
-            if (!changed
-                    && gate != null
-                    && !gate.claim(seal, index -> index <= covered || decisions.containsKey(index))) {
-                throw new IllegalStateException("a replica may have given up one of the writes");
-            }
-            return out.finish();
         }));
     }
 
-    private ReleaseLedger requirePending(long seal) {
-        ReleaseLedger ledger = state.tracker().ledger();
-        Switch pending = ledger.pending();
+    private void load(ReplicatedState empty, @Nullable SnapshotMark mark, ApplyProgress progress) throws IOException {
+        if (mark != null) {
+            try (SnapshotReader reader = open(mark)) {
+                empty.load(progress.with(reader));
+            }
+        }
+    }
+
+    private void requirePending(long seal) {
+        Switch pending = state.tracker().ledger().pending();
         if (pending == null || pending.seal() != seal) {
             throw new IllegalStateException("the switch has ended");
         }
-        return ledger;
     }
 
     /**

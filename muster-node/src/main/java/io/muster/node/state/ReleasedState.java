@@ -63,6 +63,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     private final EntryId stored;
     private final AtomicBoolean snapshotDeferred = new AtomicBoolean();
     private @Nullable Observer observer;
+    private @Nullable OutcomeFile outcomes;
     private long self;
     private long incarnation;
 
@@ -100,6 +101,11 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         observer = listener;
         self = member;
         incarnation = process;
+    }
+
+    /** Makes this replica record the outcomes of its entries. Must be called before the first entry is applied. */
+    public void recordIn(OutcomeFile file) {
+        outcomes = file;
     }
 
     public LocalRelease release() {
@@ -168,8 +174,11 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     }
 
     @Override
-    void onApplied(Entry entry) {
+    void onApplied(Entry entry, Applied result) {
         ReleaseTracker tracker = tracker();
+        if (outcomes != null && tracker.runsActiveRelease() && tracker.ledger().active() != 0) {
+            outcomes.add(entry.index(), WriteOutcome.of(entry, result, state(), release.code()));
+        }
         if (tracker.lastCommand() == entry.index() && entry.kind() == EntryKind.COMMAND) {
             advanced = true;
             missed |= !tracker.runsActiveRelease();
@@ -217,11 +226,17 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     void replace(ReplicatedState loaded) {
         // Forgets the seal unless a switch is still pending: the seal may have been in a batch that was discarded.
         atSeal = loaded.releases().ledger().pending() == null ? null : atSeal;
+        if (outcomes != null) {
+            outcomes.discard();
+        }
         super.replace(loaded);
     }
 
     @Override
     void endBatch(Entry first, Entry end) {
+        if (outcomes != null) {
+            outcomes.flush();
+        }
         if (stage().holdsState()) {
             super.endBatch(first, end);
             return;

@@ -11,7 +11,7 @@ import java.util.List;
 /** Applies entries again to a state that is not published yet, for a rebuild. */
 final class StateReplay {
 
-    private static final int BATCH_ENTRIES = 1024;
+    static final int BATCH_ENTRIES = 1024;
 
     private StateReplay() {}
 

@@ -16,7 +16,7 @@ public final class DevelopmentData {
     private static final String ASIDE = "outdated-";
 
     /** The names of the files to move. Files of other programs and the lock file must stay where they are. */
-    private static final Pattern OWN = Pattern.compile("log|snap|kept|blobs-.*\\.mv|replay--?\\d+"
+    private static final Pattern OWN = Pattern.compile("log|snap|kept|blobs-.*\\.mv|(replay|outcomes)--?\\d+"
             + "|(node\\.(id|diary)|(placement|definitions)\\.state|builds|code-outlines|promises)(\\.tmp)?");
 
     private DevelopmentData() {}

@@ -36,8 +36,8 @@ public final class ReleaseOperations {
         /**
          * The calls of one write.
          *
-         * @param name the name of the write
-         * @param calls how many calls are applied again
+         * @param name the name of the write, which may have a prefix; see {@link Administration#forceRelease}
+         * @param calls the number of its calls
          */
         public record Write(String name, long calls) {}
 
@@ -62,11 +62,13 @@ public final class ReleaseOperations {
         holder(status).run(Operation.RELEASES_SWITCH.with(status.group()));
     }
 
-    /** Calls {@link Administration#acceptLoss}. */
+    /** Calls {@link Administration#acceptLoss}; during a switch, on the node that {@link #force} chooses. */
     public void acceptLoss(@Nullable String group) {
-        Administration.ReleaseStatus status =
-                choose(group, each -> each.nodes().stream().anyMatch(node -> node.problem() != null));
-        holder(status).run(Operation.RELEASES_ACCEPT_LOSS.with(status.group()));
+        Administration.ReleaseStatus status = choose(
+                group,
+                each -> each.progress() != null || each.nodes().stream().anyMatch(node -> node.problem() != null));
+        (status.progress() == null ? holder(status) : replayer(status))
+                .run(Operation.RELEASES_ACCEPT_LOSS.with(status.group()));
     }
 
     /**
@@ -77,11 +79,14 @@ public final class ReleaseOperations {
      */
     public Replay force(@Nullable String group, @Nullable String confirmation) {
         Administration.ReleaseStatus status = choose(group, each -> each.progress() != null);
+        return replayer(status).value(Replay.class, Operation.RELEASES_FORCE.with(status.group(), confirmation));
+    }
+
+    private Endpoints replayer(Administration.ReleaseStatus status) {
         String next = status.next();
-        Endpoints target = next == null
+        return next == null
                 ? holder(status)
                 : find(status, "of the next release " + next, node -> next.equals(node.release()));
-        return target.value(Replay.class, Operation.RELEASES_FORCE.with(status.group(), confirmation));
     }
 
     private Administration.ReleaseStatus choose(@Nullable String group, Predicate<Administration.ReleaseStatus> waits) {

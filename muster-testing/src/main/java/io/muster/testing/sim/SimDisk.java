@@ -1,6 +1,7 @@
 package io.muster.testing.sim;
 
 import io.muster.log.LogDevice;
+import io.muster.log.MemoryDevice;
 import io.muster.log.NoSpaceException;
 import java.io.File;
 import java.io.IOException;
@@ -50,8 +51,12 @@ public final class SimDisk implements LogDevice {
      */
     private static final Pattern SIDE_FILES = Pattern.compile("(builds|promises|code-outlines)[^/]*");
 
+    /** Begins the names of the files that meet no fault and draw no random number, so that seeds keep their runs. */
+    private static final String OUTCOMES = "outcomes-";
+
     static final String IO_ERROR = "input/output error";
 
+    private LogDevice outcomes = new MemoryDevice();
     private final SplittableRandom random;
     private final Counts counts;
     private final Consumer<Failpoint> passing;
@@ -98,6 +103,7 @@ public final class SimDisk implements LogDevice {
         demandUnused();
         counts.add("disk: directories wiped");
         names.clear();
+        outcomes = new MemoryDevice();
         durableNames.clear();
         changes.clear();
     }
@@ -114,6 +120,7 @@ public final class SimDisk implements LogDevice {
         counts.add("disk: directories rolled back");
         changes.clear();
         names = copy(image.files);
+        outcomes = new MemoryDevice();
         durableNames.clear();
         durableNames.putAll(names);
     }
@@ -192,6 +199,7 @@ public final class SimDisk implements LogDevice {
         if (loss == Loss.NONE) {
             return;
         }
+        outcomes = loss == Loss.RANDOM ? outcomes : new MemoryDevice();
         for (Change change : changes) {
             boolean kept = loss == Loss.RANDOM && random.nextBoolean();
             counts.add(kept ? "disk: names kept unforced" : "disk: names lost");
@@ -266,6 +274,9 @@ public final class SimDisk implements LogDevice {
 
     @Override
     public File create(String name, long size) {
+        if (name.startsWith(OUTCOMES)) {
+            return outcomes.create(name, size);
+        }
         operation(Failpoint.creating(name));
         if (names.containsKey(name)) {
             throw refusal(name + ": file exists");
@@ -288,7 +299,9 @@ public final class SimDisk implements LogDevice {
 
     @Override
     public File open(String name) {
-        return new Handle(name, demand(name), Failpoint.overwriting(name));
+        return name.startsWith(OUTCOMES)
+                ? outcomes.open(name)
+                : new Handle(name, demand(name), Failpoint.overwriting(name));
     }
 
     @Override
@@ -336,7 +349,7 @@ public final class SimDisk implements LogDevice {
 
     @Override
     public boolean exists(String name) {
-        return names.containsKey(name) || holds(names, name) || holds(durableNames, name);
+        return outcomes.exists(name) || names.containsKey(name) || holds(names, name) || holds(durableNames, name);
     }
 
     private static boolean holds(Map<String, SimFile> files, String directory) {

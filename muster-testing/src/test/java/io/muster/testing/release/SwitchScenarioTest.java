@@ -403,12 +403,15 @@ class SwitchScenarioTest {
 
         Map<String, Long> listed = cluster.administration("n2").forceRelease(GROUP, true, TIMEOUT);
         assertWaitsForUndo("n2");
+        cluster.administration("n2").acceptLoss(GROUP, TIMEOUT);
         assertEquals(listed, cluster.administration("n2").forceRelease(GROUP, false, Duration.ofSeconds(30)));
         cluster.awaitReady();
 
         assertEquals(2, cluster.history("n1").size());
         assertEquals(
                 Map.of(
+                        "changed: append",
+                        1L,
                         "append",
                         cluster.history("n1").stream()
                                 .filter(line -> line.build() == B)

@@ -463,6 +463,17 @@ public final class BeanStateMachine
         }
 
         @Override
+        public boolean isFailure(byte[] result) {
+            return ResultCodec.isFailure(result);
+        }
+
+        @Override
+        public void discardReplay() {
+            events.discardBatch();
+            buffers.reset();
+        }
+
+        @Override
         public void passed(long index, boolean notifies) {
             events.passed(index, notifies);
         }

@@ -69,7 +69,7 @@ public enum Operation {
     RELEASES_SWITCH(change("releases/switch", "group", "Lets a switch begin whose pause may outlast the write timeout.")
             .needs(OPERATOR)),
     RELEASES_ACCEPT_LOSS(change(
-            "releases/accept-loss", "group", "Lets a release discard the stored values that it has no place for.")),
+            "releases/accept-loss", "group", "Accepts the loss that a trial, or a dry run of force, has listed.")),
     RELEASES_FORCE(change(
             "releases/force",
             "group confirm",
