@@ -1,6 +1,7 @@
 package io.muster.cdi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.service.ServiceRuntime;
 import io.muster.service.entity.Entities;
@@ -86,6 +87,26 @@ class ApplicationLifeTest {
             doors.get("front").knock();
             SEEN.add("answered");
         }
+    }
+
+    @ApplicationScoped
+    public static class PollingStart {
+        void start(@Observes Startup event, Jobs jobs, ServiceRuntime runtime) throws InterruptedException {
+            var sweeps = List.of(jobs.enqueue(Chores::sweep, "hall"), jobs.enqueue(Chores::sweep, "attic"));
+            for (int round = 0; round < 10; round++) {
+                SEEN.add(sweeps.stream()
+                                .filter(sweep -> sweep.describe().state().closed())
+                                .count() + " done");
+                runtime.services().node().host().sleep(Duration.ofSeconds(3));
+            }
+        }
+    }
+
+    @Test
+    void anObserverThatPollsForWorkSeesItsEnd() {
+        Sim.open(1, 1, PollingStart.class, Chores.class).close();
+        assertEquals(List.of("0 done", "0 done"), SEEN.subList(0, 2), "a single query starts no work");
+        assertTrue(SEEN.contains("2 done"), SEEN::toString);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.muster.service.internal;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,6 +9,14 @@ import org.jspecify.annotations.Nullable;
  * work. The gate is open unless a container closes it. Thread-safe.
  */
 public final class WorkGate {
+    /** Fewer queries for one execution are usual without a wait, as in a test for presence and a log message. */
+    private static final int POLLS = 3;
+
+    private static final int POLLED_MAX = 10_000;
+
+    /** How often the starting thread, which alone uses this map, has found each execution open. */
+    private final Map<String, Integer> polls = new HashMap<>();
+
     /** The thread that starts the application, while the gate is closed. */
     private volatile @Nullable Thread starter;
 
@@ -23,6 +33,17 @@ public final class WorkGate {
     /** Returns whether work must wait. */
     public boolean isClosed() {
         return starter != null;
+    }
+
+    /** Notes that the caller has found an execution open, and opens the gate if a startup observer polls for its end. */
+    public void onPoll(String type, String key) {
+        if (!Thread.currentThread().equals(starter)) {
+            return;
+        }
+        String name = type + "/" + key;
+        if ((polls.size() < POLLED_MAX || polls.containsKey(name)) && polls.merge(name, 1, Integer::sum) >= POLLS) {
+            beforeWait();
+        }
     }
 
     /** Opens the gate if a startup observer is about to wait for the result of work, and so would wait for itself. */

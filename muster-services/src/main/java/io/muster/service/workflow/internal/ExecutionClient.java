@@ -57,7 +57,15 @@ class ExecutionClient implements WorkflowExecution {
 
     @Override
     public Optional<WorkflowInfo> find() {
-        return engine().find(type, key).map(WorkflowEngine.Snapshot::info);
+        return snapshot().map(WorkflowEngine.Snapshot::info);
+    }
+
+    final Optional<WorkflowEngine.Snapshot> snapshot() {
+        Optional<WorkflowEngine.Snapshot> found = engine().find(type, key);
+        if (found.isPresent() && !found.get().info().state().closed()) {
+            catalog.contexts().gate().onPoll(type, key);
+        }
+        return found;
     }
 
     @Override
@@ -277,7 +285,7 @@ class ExecutionClient implements WorkflowExecution {
 
         @Override
         public Optional<@NonNull O> poll() {
-            var found = engine().find(type(), key()).orElseThrow(() -> Refusals.unknown(type(), key()));
+            var found = snapshot().orElseThrow(() -> Refusals.unknown(type(), key()));
             return found.info().state().closed() ? Optional.ofNullable(result(found)) : Optional.empty();
         }
 
