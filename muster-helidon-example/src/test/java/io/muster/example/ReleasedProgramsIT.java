@@ -34,6 +34,7 @@ class ReleasedProgramsIT {
             "io/muster/config/ConfigPageTest.java",
             "io/muster/example/DeploymentIT.java",
             "io/muster/example/FrozenApplicationIT.java",
+            "io/muster/example/KilledUpgradeIT.java",
             "io/muster/example/KubernetesIT.java",
             "io/muster/example/RecoveryIT.java",
             "io/muster/example/ReleasedProgramsIT.java",

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 
 /**
- * Writes the archive that {@code OldCrashesTest} opens. Run it in the module's directory with the classes of a release,
+ * Writes the archive that {@link OldCrashesTest} opens. Run it in the module's directory with the classes of a release,
  * and with the new directory under {@code directories/} as its argument.
  *
  * <p>The archive includes the program's class files, because another compiler may make other code of its sources.

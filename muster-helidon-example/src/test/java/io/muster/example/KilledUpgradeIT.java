@@ -1,0 +1,140 @@
+package io.muster.example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
+import io.muster.testing.process.NodeClient;
+import io.muster.testing.process.NodeProcess;
+import io.muster.testing.process.ProcessCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Kills three processes of a released example under load, and starts this build's example on their data. */
+@Tag("deep")
+class KilledUpgradeIT {
+    private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final String TEXT = "text/plain";
+    private static final String JSON = "application/json";
+
+    private final Load puts = new Load((client, round) -> client.put("/kv/key" + round, "value" + round));
+    private final Load appends =
+            new Load((client, round) -> client.post("/kv/list/append", TEXT, "" + round, "append" + round));
+    private final Load additions =
+            new Load((client, round) -> client.post("/counters/sum/add?delta=1", TEXT, "", "add" + round));
+    private final Load transfers = new Load((client, round) -> client.post(
+            "/bank/transfers", JSON, "{\"from\":\"rich\",\"to\":\"poor\",\"amount\":1}", "transfer" + round));
+    private final List<Load> loads = List.of(puts, appends, additions, transfers);
+    private volatile boolean loading = true;
+
+    @TempDir
+    Path directory;
+
+    /** A caller that repeats each write until it is acknowledged. */
+    private static final class Load {
+        final AtomicInteger acknowledged = new AtomicInteger();
+        private final BiFunction<NodeClient, Integer, Answer> write;
+
+        Load(BiFunction<NodeClient, Integer, Answer> write) {
+            this.write = write;
+        }
+
+        Answer step(ProcessCluster cluster) {
+            int round = acknowledged.get();
+            Answer answer = write.apply(cluster.nodes().get(round % 3).http(), round);
+            if (answer.ok()) {
+                acknowledged.incrementAndGet();
+            }
+            return answer;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"775dac3b", "6b11f25f"})
+    void theNewExampleServesEveryAcknowledgedWrite(String release) throws Exception {
+        List<String> command = ProcessCluster.javaJar(
+                install(ReleasedExample.jar(release)), "-XX:TieredStopAtLevel=1", "-Dmuster.shards=4");
+        try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(3, directory, command)) {
+            try {
+                cluster.awaitReady();
+                NodeClient client = cluster.leader().http();
+                requireOk(client.post("/bank/accounts/rich", JSON, "{\"balance\":1000000}", ""));
+                requireOk(client.post("/bank/accounts/poor", JSON, "{\"balance\":0}", ""));
+                killUnderLoad(cluster);
+                install(CURRENT);
+                cluster.nodes().forEach(NodeProcess::start);
+                cluster.awaitReady();
+                // The kill has left one write of each caller without an answer.
+                loads.forEach(load -> requireOk(load.step(cluster)));
+                cluster.nodes().forEach(node -> check(node.http()));
+                cluster.awaitEqualDigests();
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            }
+        }
+    }
+
+    private Path install(Path jar) throws IOException {
+        Path link = directory.resolve("example.jar");
+        Files.deleteIfExists(link);
+        return Files.createSymbolicLink(link, jar.toAbsolutePath());
+    }
+
+    private void killUnderLoad(ProcessCluster cluster) {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<CompletableFuture<Void>> callers = loads.stream()
+                    .map(load -> CompletableFuture.runAsync(() -> repeat(load, cluster), threads))
+                    .toList();
+            try {
+                Await.until("each caller has 100 answers", TIMEOUT, () -> loads.stream()
+                        .allMatch(load -> load.acknowledged.get() >= 100));
+                cluster.nodes().forEach(NodeProcess::kill);
+            } finally {
+                loading = false;
+            }
+            callers.forEach(CompletableFuture::join);
+        }
+    }
+
+    private void repeat(Load load, ProcessCluster cluster) {
+        while (loading) {
+            load.step(cluster);
+        }
+    }
+
+    private void check(NodeClient client) {
+        for (int round = 0; round < puts.acknowledged.get(); round++) {
+            assertEquals("value" + round, client.get("/kv/key" + round).field("value"));
+        }
+        assertEquals(
+                IntStream.range(0, appends.acknowledged.get())
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(",")),
+                client.get("/kv/list").field("value"));
+        assertEquals(
+                additions.acknowledged.toString(), client.get("/counters/sum").field("value"));
+        assertEquals(
+                transfers.acknowledged.toString(),
+                client.get("/bank/accounts/poor").field("balance"));
+    }
+
+    private static void requireOk(Answer answer) {
+        assertTrue(answer.ok(), answer::toString);
+    }
+}
