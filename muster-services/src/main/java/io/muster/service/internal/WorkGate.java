@@ -35,7 +35,7 @@ public final class WorkGate {
         return starter != null;
     }
 
-    /** Notes that the caller has found an execution open, and opens the gate if a startup observer polls for its end. */
+    /** Counts a query that has found an execution open, and opens the gate if a startup observer polls for its end. */
     public void onPoll(String type, String key) {
         if (!Thread.currentThread().equals(starter)) {
             return;
