@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -276,5 +277,36 @@ class DataLossChecksTest {
             warnings.with("MUSTER-1").forEach(line -> found.add("warning " + line));
         }
         return List.copyOf(found);
+    }
+
+    @ApplicationScoped
+    public static class Offers {
+        public record Offer(Instant until) {
+            public Offer {
+                if (until.isBefore(Instant.now())) {
+                    throw new IllegalArgumentException("expired");
+                }
+            }
+        }
+
+        public record Note(Instant at) {
+            public Note {
+                at = at == null ? Instant.now() : at;
+            }
+        }
+
+        private final Map<Offer, Note> open = new HashMap<>();
+
+        @Replicated
+        public void add(Offer offer, Note note) {
+            open.put(offer, note);
+        }
+    }
+
+    @Test
+    void aStoredRecordThatChecksTheSystemClockGetsAWarning() {
+        List<String> found = deployBoth(Offers.class);
+        assertEquals(1, found.size(), found::toString);
+        assertTrue(found.getFirst().matches("warning .*MUSTER-1209 Offers.open.* record Offer,.*"), found::toString);
     }
 }

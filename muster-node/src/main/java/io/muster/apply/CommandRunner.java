@@ -3,6 +3,7 @@ package io.muster.apply;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.platform.ProbeScope;
 import io.muster.platform.ReplayScope;
 import io.muster.raft.Entry;
 import io.muster.release.ApplicationBuild;
@@ -19,6 +20,9 @@ final class CommandRunner {
     // The command that the handler is running, or that has thrown.
     private byte @Nullable [] running;
     private boolean checking;
+
+    // The scope of a check, which must not draw from the entry's own.
+    private ProbeScope scope = new ProbeScope();
     // The command that the last check found to be fully known, which saves decoding it again.
     private byte @Nullable [] known;
     private final @Nullable ApplicationBuild build;
@@ -76,14 +80,24 @@ final class CommandRunner {
      */
     @Nullable
     @SuppressWarnings("ReferenceEquality") // the array that was checked
-    String unknownPart(ApplicationCode code, byte[] command) {
+    String unknownPart(ApplicationCode code, byte[] command, long millis) {
         running = command;
         checking = true;
-        String unknown = command == known ? null : code.unknownPart(command);
+        String unknown = command == known ? null : probe(code, command, millis);
         known = null;
         checking = false;
         end();
         return unknown;
+    }
+
+    private @Nullable String probe(ApplicationCode code, byte[] command, long millis) {
+        scope = scope.at(millis, false);
+        ReplayScope outer = ReplayScope.swap(scope);
+        try {
+            return code.unknownPart(command);
+        } finally {
+            ReplayScope.swap(outer);
+        }
     }
 
     /** Forgets the last command, so that it is not blamed for a later failure. */
@@ -116,7 +130,18 @@ final class CommandRunner {
      * @param active the code of the active release, or null if the group has none
      */
     @Nullable
-    WriteFailedException check(Entry entry, Envelope.Command write, @Nullable ApplicationCode active) {
+    WriteFailedException check(Entry entry, Envelope.Command write, @Nullable ApplicationCode active, long logMillis) {
+        scope = scope.at(Math.max(logMillis, write.millis()), active != null);
+        ReplayScope outer = ReplayScope.swap(scope);
+        try {
+            return firstRejection(entry, write, active);
+        } finally {
+            ReplayScope.swap(outer);
+        }
+    }
+
+    private @Nullable WriteFailedException firstRejection(
+            Entry entry, Envelope.Command write, @Nullable ApplicationCode active) {
         for (byte[] command : write.commands()) {
             RuntimeException rejection =
                     active != null ? rejection(active, command) : build == null ? null : build.rejection(command);

@@ -129,6 +129,7 @@ sealed interface MachineState {
         @Override
         public void save(OutputStream out) {
             Packer packer = new Packer(out);
+            packer.readBack(true);
             state.write(packer);
             packer.flush();
         }
@@ -190,6 +191,7 @@ sealed interface MachineState {
 
         private void write(OutputStream out, Consumer<SnapshotOut> content) {
             Packer packer = new Packer(out);
+            packer.readBack(true);
             parts.write(packer, content);
             packer.flush();
         }

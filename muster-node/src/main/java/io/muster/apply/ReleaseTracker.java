@@ -173,7 +173,7 @@ public final class ReleaseTracker {
             return "this call";
         }
         for (byte[] each : command.commands()) {
-            String unknown = runner.unknownPart(local().code(), each);
+            String unknown = runner.unknownPart(local().code(), each, state.logMillis());
             if (unknown != null) {
                 return ReleaseEntry.text(unknown);
             }

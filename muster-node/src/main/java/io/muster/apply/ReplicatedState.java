@@ -5,6 +5,7 @@ import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
 import io.muster.codec.msgpack.Packer;
+import io.muster.platform.ReplayScope;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
@@ -142,7 +143,14 @@ public final class ReplicatedState {
     void loadRest(StateFormat.Reader reader) throws IOException {
         reader.section("sessions", sessions::read);
         appliedBulk = reader.sectionThenMarker("keys", keys::read, "bulk");
-        reader.handler(handler::load);
+        // Constructors must get the same values on each replica. A switch has already set a scope of its own.
+        ReplayScope outer = ReplayScope.current();
+        ReplayScope.swap(outer == null ? migrationContext(applied, 0, 0) : outer);
+        try {
+            reader.handler(handler::load);
+        } finally {
+            ReplayScope.swap(outer);
+        }
     }
 
     /** Returns an empty state that shares this state's handler. */
@@ -282,7 +290,8 @@ public final class ReplicatedState {
         return runner.check(
                 entry,
                 checked,
-                releases.ledger().active() == 0 ? null : releases.local().code());
+                releases.ledger().active() == 0 ? null : releases.local().code(),
+                logMillis);
     }
 
     /**

@@ -10,8 +10,10 @@ import io.muster.codec.shape.Graphs;
 import io.muster.codec.shape.NamedShape;
 import io.muster.codec.shape.NoteReader;
 import io.muster.codec.shape.PlainCopies;
+import io.muster.codec.shape.ReadBack;
 import io.muster.codec.shape.SensitiveMembers;
 import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.SharedValues;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.Resolved;
@@ -39,6 +41,9 @@ public final class TypeCodec<T> {
     private final boolean graphs;
     private final boolean recursive;
 
+    /** Like {@code recursive}, but also true if only records lead back to a type. */
+    private final boolean nested;
+
     // Both are null unless the values are the results of a method.
     private final @Nullable ResultForm form;
     private final @Nullable Object extensions;
@@ -46,6 +51,9 @@ public final class TypeCodec<T> {
     // The cached result of sensitiveFields(), or null. Racing threads may compute it twice.
     private volatile @Nullable Set<String> sensitiveFields;
     private volatile boolean warnedOfLoss;
+
+    // The cached result of ReadBack.mayChange, or null.
+    private volatile @Nullable Boolean mayChange;
 
     /** Creates the codec of a shape. {@code where} begins the message of each failure. */
     public TypeCodec(Type type, String where, Shape<T> shape) {
@@ -62,6 +70,7 @@ public final class TypeCodec<T> {
             @Nullable NamedShape named) {
         this.graphs = graphs;
         this.recursive = graphs && Graphs.canOccurIn(shape);
+        this.nested = graphs && Graphs.isRecursive(shape);
         this.form = form;
         this.extensions = named == null || shape.isPlain() ? null : named.extensions();
         this.type = type;
@@ -88,6 +97,41 @@ public final class TypeCodec<T> {
      */
     public byte[] encode(@Nullable T value) {
         return encode(value, OrderPolicy.REFUSE, SpareBuffers.take());
+    }
+
+    /**
+     * Encodes a value that a service stores, so that {@link #decodeStored} accepts it in this build. Keys that have
+     * become equal inside their container are merged now, because a reader cannot tell that from a changed class.
+     *
+     * @throws NotEncodableException if {@link #encode} throws it, or if this build could not decode the value
+     */
+    public byte[] encodeStored(@Nullable T value) {
+        Boolean risky = mayChange;
+        if (risky == null) {
+            risky = ReadBack.mayChange(shape);
+            mayChange = risky;
+        }
+        if (!risky) {
+            return encode(value);
+        }
+        Packer out = SpareBuffers.take();
+        out.readBack(true);
+        byte[] bytes = encode(value, OrderPolicy.REFUSE, out);
+        Unpacker in = new Unpacker(bytes);
+        in.watchSizes();
+        T copy = ReadBack.<@Nullable T>require(type, () -> read(in));
+        if (!in.takeShrunk()) {
+            return bytes;
+        }
+        warnOfLoss(Resolved.print(type));
+        return encode(copy);
+    }
+
+    private void warnOfLoss(String name) {
+        if (!warnedOfLoss) {
+            warnedOfLoss = true;
+            Losses.warnOfElements(name);
+        }
     }
 
     /**
@@ -184,10 +228,7 @@ public final class TypeCodec<T> {
             if (!removed) {
                 Losses.requireAccepted(in, name);
             }
-            if (!warnedOfLoss) {
-                warnedOfLoss = true;
-                Losses.warnOfElements(name);
-            }
+            warnOfLoss(name);
         }
         return value;
     }
@@ -230,11 +271,12 @@ public final class TypeCodec<T> {
     @SuppressWarnings("unchecked") // the value has the type of the shape
     public void write(Packer out, @Nullable T value, @Nullable Object initial) {
         Object packed = form == null || value == null ? value : form.pack().apply(value);
-        boolean extended = (recursive || extensions != null) && !ReplayScope.needsOldEncoding();
+        boolean graph = out.sorts() ? recursive : nested;
+        boolean extended = (graph || extensions != null) && !ReplayScope.needsOldEncoding();
         out.extend(extended ? extensions : null);
         out.at(where);
         try {
-            if (extended && recursive && packed != null) {
+            if (extended && graph && packed != null) {
                 Graphs.write(out, (Shape<Object>) shape, packed, initial);
             } else {
                 Tracker.write(out, (Shape<Object>) shape, packed, initial);
@@ -268,7 +310,10 @@ public final class TypeCodec<T> {
     public @Nullable T refill(Unpacker in, @Nullable Object initial) {
         try {
             Supplier<@Nullable Object> root = () -> NoteReader.next(in, (Shape<Object>) shape, initial);
-            return (T) (graphs && Graphs.begins(in) ? Graphs.read(in, root) : root.get());
+            return (T)
+                    (graphs && Graphs.begins(in)
+                            ? Graphs.read(in, root)
+                            : nested ? SharedValues.reading(in, root) : root.get());
         } catch (MalformedValueException e) {
             // Say "this field", because the message already begins with the field's path.
             throw MalformedValueException.of(where, in, e.within("this field"));

@@ -14,6 +14,7 @@ public final class DeploymentWarnings {
     public static final String WRITE_AT_START = "MUSTER-1136";
     public static final String VALUE_NOT_STORABLE = "MUSTER-1137";
     public static final String EXCEPTION_NOT_WHOLE = "MUSTER-1204";
+    public static final String RECORD_READS_CLOCK = "MUSTER-1209";
     public static final String NOT_ANALYZED = "MUSTER-1415";
     public static final String EVENT_IN_WRITE = "MUSTER-1601";
     public static final String ARGUMENT_NOT_SENDABLE = "MUSTER-1605";

@@ -87,10 +87,9 @@ public final class StorageKeys {
 
     public static final ConfigKey<Optional<String>> CODEC_ACCEPT_LOSS = KEYS.text("muster.codec.accept-loss")
             .optional()
-            .describe("State fields, such as `Shop.tags,Shop.prices`, that may lose elements when a node loads its"
-                    + " snapshot; or types of the services' values, as the error names them, that may lose elements"
-                    + " when they are read. Set it on all nodes, and for a field only until they have taken their"
-                    + " next snapshot.");
+            .describe("Types of the services' values, as the error names them, that may lose elements when they are"
+                    + " read; or state fields, such as `Shop.tags,Shop.prices`, whose lost elements need no kept"
+                    + " snapshot. Set it on all nodes.");
 
     public static final ConfigKey<Integer> BACKUP_COMPRESSION = KEYS.integer("muster.backup.compression", 0, 9)
             .byDefault("0")

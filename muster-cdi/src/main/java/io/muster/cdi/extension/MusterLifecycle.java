@@ -29,6 +29,7 @@ import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -177,6 +178,7 @@ public final class MusterLifecycle {
         plain.recordLocalState(local);
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
+        List<String> found = new ArrayList<>(hazards);
         deployment.byGroup().forEach((group, beans) -> {
             BeanStateMachine machine = new BeanStateMachine(
                     this,
@@ -185,6 +187,7 @@ public final class MusterLifecycle {
                     plain,
                     published.queue(group, container),
                     new BeanCode(beans, container));
+            found.addAll(machine.hazards());
             machines.put(group, machine);
             handlers.put(group, machine);
         });
@@ -198,7 +201,7 @@ public final class MusterLifecycle {
                 ReadAnalysis.threadBoundReads(container));
         MusterNode node = HazardGate.start(
                 deployment.config(),
-                hazards,
+                found,
                 config -> MusterNode.start(
                         config, services.after(handlers), 0, StorageLookup.find(container), PeerBeans.find(container)));
         running = node;
@@ -209,7 +212,7 @@ public final class MusterLifecycle {
         try {
             node.listen(events);
             services.attach(node, container);
-            services.listProblems(hazards);
+            services.listProblems(found);
             published.start(node.host());
         } catch (RuntimeException | Error e) {
             events.discard();

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -37,7 +39,7 @@ class EqualKeysTest {
     }
 
     @Test
-    void aRollbackContinuesAndAStartNeedsThePrintedProperty(@TempDir Path directory) {
+    void aRollbackAndAStartMergeThem(@TempDir Path directory) throws IOException {
         try (BeanCluster cluster = new BeanCluster(directory, 1)) {
             cluster.useSmallSegments();
             cluster.startAll(Teams.class);
@@ -47,12 +49,16 @@ class EqualKeysTest {
             assertThrows(IllegalArgumentException.class, teams::fail);
             assertEquals(2, teams.addEmptied("c"));
 
-            cluster.start(1, Teams.class);
-            cluster.awaitReason(1, "muster.codec.accept-loss=Teams.teams");
-
-            cluster.properties.put("muster.codec.accept-loss", "Teams.teams");
             cluster.startAll(Teams.class);
+            cluster.await(1, () -> String.valueOf(cluster.status(1).warning()).contains("Teams.teams, kept in"));
             assertEquals(2, cluster.on(1, Teams.class).addEmptied("d"));
+
+            // No further copy can be kept.
+            for (int i = 0; i < 16; i++) {
+                Files.createFile(directory.resolve("n1/kept/00000001-900" + i + ".backup"));
+            }
+            cluster.startAll(Teams.class);
+            assertEquals(2, cluster.on(1, Teams.class).addEmptied("e"));
         }
     }
 }

@@ -57,6 +57,8 @@ public final class Packer {
 
     private boolean sorted;
     private boolean formerJson;
+    private boolean readsBack;
+    private long bytesReadBack;
     private @Nullable Object attachment;
     private @Nullable Object extensions;
 
@@ -181,6 +183,8 @@ public final class Packer {
         sortOrders = OrderPolicy.IGNORE;
         sorted = false;
         formerJson = false;
+        readsBack = false;
+        bytesReadBack = 0;
         attachment = null;
         extensions = null;
         return this;
@@ -192,6 +196,27 @@ public final class Packer {
      */
     public void beExact() {
         exact = true;
+    }
+
+    /** Sets whether the encoders must make sure that application code can rebuild the values that they write. */
+    public void readBack(boolean required) {
+        readsBack = required;
+    }
+
+    /** Returns what {@link #readBack} has set. */
+    public boolean readsBack() {
+        return readsBack;
+    }
+
+    /** Adds to the bytes that were encoded only to be read back, and returns their sum. */
+    public long addReadBack(long bytes) {
+        bytesReadBack += bytes;
+        return bytesReadBack;
+    }
+
+    /** Returns the number of open arrays and maps. */
+    public int depth() {
+        return depth;
     }
 
     /** Sets or removes an object of a higher layer that accompanies the value. This class does not use it. */

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,6 +135,28 @@ public final class Unpacker {
     /** Records a loss if a decoded container holds fewer elements than were stored. */
     public void noteSize(long stored, long held) {
         shrunk |= held < stored;
+    }
+
+    /**
+     * Returns how many keys of a set or map that was just read must be kept. In a value of a service, keys with equal
+     * bytes count once: the writer has stored one key twice, after changing it inside its container.
+     */
+    public int distinctKeys(long start, int count, boolean withValues) {
+        if (!watchesSizes || source != null) {
+            return count;
+        }
+        int from = (int) (start - origin);
+        Unpacker again = new Unpacker(bytes, from, at - from);
+        Set<ByteBuffer> keys = new HashSet<>();
+        for (int i = 0; i < count; i++) {
+            int key = again.at;
+            again.skip();
+            keys.add(ByteBuffer.wrap(bytes, key, again.at - key));
+            if (withValues) {
+                again.skip();
+            }
+        }
+        return keys.size();
     }
 
     /** Returns whether a container has lost elements since the last call. */

@@ -110,12 +110,18 @@ public final class BlankInstances {
         } catch (ReflectiveOperationException e) {
             return null;
         }
-        return arguments -> {
+        return new Blank(type, blank);
+    }
+
+    /** A factory that runs neither a constructor nor an initializer of its class. */
+    record Blank(Class<?> type, Constructor<?> constructor) implements MemberAccess.Factory {
+        @Override
+        public Object make(@Nullable Object... arguments) {
             try {
-                return blank.newInstance();
+                return constructor.newInstance();
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("cannot instantiate " + type.getName(), e);
             }
-        };
+        }
     }
 }

@@ -36,11 +36,17 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
         out.array(count);
         if (Tracker.canWait(out, count) && inner.isPlain()) {
             Collection<Object> held = Arrays.asList(value.toArray());
-            out.later(rest -> write(rest, held, count));
+            out.later(SharedValues.ofField(out, this, value, rest -> write(rest, held, count)));
+        } else if (count >= Packer.DEFERRED_MIN && out.exact() && Graphs.isDeferred(this, value)) {
+            SharedValues.ofField(out, this, value, to -> write(to, value, count))
+                    .accept(out);
         } else if (count > 0) {
             GraphWriter graph = Extensions.of(out).writer();
             if (graph != null && !inner.isPlain() && value instanceof Set) {
                 GraphWriter.checkKeys(out, value, value);
+            }
+            if (out.readsBack() && (value instanceof Set || kind.sorted())) {
+                ReadBack.keys(out, inner, value, value);
             }
             write(
                     out,
@@ -135,6 +141,7 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
             return target;
         }
         int count = in.array();
+        long start = in.position();
         boolean hasClassKeys = target instanceof Set && Singletons.canOccurIn(inner);
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
@@ -147,6 +154,7 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
         if (read != null && !SortOrders.sameSequence(read, target)) {
             in.noteReordered();
         }
+        count = target instanceof Set && target.size() < count ? in.distinctKeys(start, count, false) : count;
         in.noteSize(count, target.size());
         in.end();
         return target;
@@ -154,6 +162,13 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
 
     @Override
     public long digest(Collection<Object> value, int depth) {
+        int size = value.size();
+        return size < DigestMemo.LARGE
+                ? hash(value, depth)
+                : DigestMemo.of(this, value, depth, size, () -> hash(value, depth));
+    }
+
+    private long hash(Collection<Object> value, int depth) {
         int below = Digests.below(depth);
         long sum = value.size();
         for (Object element : value) {

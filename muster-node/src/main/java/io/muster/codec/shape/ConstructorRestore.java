@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,17 +21,19 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ReferenceEquality") // identity is what a restore must keep
 final class ConstructorRestore {
-    private final Class<?> type;
+
     private final Members members;
     private final MemberAccess.Factory factory;
     private final List<Field> fields;
+    private final MemberAccess.@Nullable Factory blank;
 
     /** Creates an instance. {@code fields} lists each member's field, or is empty if the fields cannot be assigned. */
     ConstructorRestore(Class<?> type, Members members, MemberAccess.Factory factory, List<Field> fields) {
-        this.type = type;
+
         this.members = members;
         this.factory = factory;
         this.fields = fields;
+        this.blank = fields.isEmpty() ? null : BlankInstances.withoutConstructor(type);
     }
 
     /**
@@ -39,20 +43,18 @@ final class ConstructorRestore {
      * @param assigns whether the stored values replace those that the constructor has derived from them
      * @throws RuntimeException what the constructor throws, if the object cannot be created without it
      */
-    Object make(NoteReader notes, @Nullable Object[] values, boolean[] stored, boolean assigns) {
+    Object make(@Nullable NoteReader notes, @Nullable Object[] values, boolean[] stored, boolean assigns) {
         Object made;
         try {
             made = construct(values);
         } catch (RuntimeException e) {
             // A write may have given the fields values that the constructor rejects, so try to bypass it.
-            MemberAccess.Factory blank =
-                    type.isRecord() || !all(stored) ? null : BlankInstances.withoutConstructor(type);
-            if (blank == null) {
+            if (blank == null || !all(stored)) {
                 throw e;
             }
             return members.set(blank.make(), values);
         }
-        for (int i = 0; assigns && i < fields.size(); i++) {
+        for (int i = 0; notes != null && assigns && i < fields.size(); i++) {
             Members.Member member = members.member(i);
             MemberAccess.Setter setter = member.setter();
             if (setter != null && stored[i] && !keeps(notes, i, member.getter().get(made), values[i])) {
@@ -60,6 +62,19 @@ final class ConstructorRestore {
             }
         }
         return made;
+    }
+
+    /** Returns whether the object is of a class that cannot be created without its constructor. */
+    boolean needsConstructor() {
+        return blank == null && !fields.isEmpty();
+    }
+
+    /** Returns whether the constructor has kept the values of the stored members. */
+    boolean holds(Object made, @Nullable Object[] values, boolean[] stored) {
+        return IntStream.range(0, values.length)
+                .allMatch(i -> !stored[i]
+                        || Objects.deepEquals(
+                                values[i], members.member(i).getter().get(made)));
     }
 
     /** Counts the elements of each member before the constructor can remove any. Returns null if there are none. */

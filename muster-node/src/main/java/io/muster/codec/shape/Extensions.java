@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param named encodes the parts of a result whose class the declared type does not determine; null for other values
  * @param writer not null while a graph is written
  * @param reader not null while a graph is read
+ * @param shared not null where records and containers may be stored once for several references
  */
 record Extensions(
         @Nullable NamedShape named,
         @Nullable GraphWriter writer,
-        @Nullable GraphReader reader) {
-    private static final Extensions NONE = new Extensions(null, null, null);
+        @Nullable GraphReader reader,
+        @Nullable SharedValues shared) {
+    private static final Extensions NONE = new Extensions(null, null, null, null);
 
     static Extensions of(Packer out) {
         return out.extensions() instanceof Extensions set ? set : NONE;

@@ -91,9 +91,9 @@ final class GraphWriter {
     }
 
     long digest() {
-        return nodes.stream()
+        return DigestMemo.of(this, nodes, Graphs.SHALLOW, nodes.size(), () -> nodes.stream()
                 .mapToLong(node -> node.members.digest(node.value, Graphs.SHALLOW))
-                .sum();
+                .sum());
     }
 
     /**

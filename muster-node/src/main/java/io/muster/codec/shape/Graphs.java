@@ -4,6 +4,7 @@ import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.type.Containers;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -11,7 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a value that has a cycle, or that is nested too deeply for a tree.
+ * Encodes a value that has a cycle, is nested too deeply for a tree, or has too many paths to its shared objects.
  *
  * <p>A <em>link</em> is a member whose type leads to a recursive class. A <em>node</em> is an instance of a class with
  * links, other than a record. Each node is written once. Its links follow the root, so the depth stays bounded, and a
@@ -32,10 +33,6 @@ public final class Graphs {
     /** The content of the extension makes it unlikely that other data contains these bytes. */
     private static final byte[] HEADER = {(byte) 0x93, (byte) 0xc7, 5, 5, 'g', 'r', 'a', 'p', 'h'};
 
-    /** The tracker of a trial run, which follows subclasses as a snapshot does. */
-    private static final Tracker TRIAL =
-            (out, shape, value, initial) -> Subclasses.actual(shape, value).put(out, value, initial);
-
     private Graphs() {}
 
     /** Returns whether the values of a shape can contain nodes. */
@@ -43,6 +40,11 @@ public final class Graphs {
         return ShapeWalk.isRecursive(shape)
                 && ShapeWalk.all(shape).stream()
                         .anyMatch(part -> part instanceof NamedShape || Subclasses.extensible(part) != null);
+    }
+
+    /** Returns whether a shape contains a recursive type, which may consist of records only. */
+    public static boolean isRecursive(Shape<?> shape) {
+        return ShapeWalk.isRecursive(shape);
     }
 
     /** Returns whether encoded data may contain a graph. */
@@ -54,13 +56,22 @@ public final class Graphs {
     /** Writes a value as a tree if that is possible, and otherwise as a graph. */
     public static void write(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
         Extensions outer = Extensions.of(out);
-        if (isTree(trial(outer.named(), null), shape, value, initial)) {
+        Expansion.Mode mode = out.sorts() ? Expansion.Mode.LOGGED : Expansion.Mode.WHOLE;
+        Expansion tree = new Expansion(mode);
+        if ((out.exact() && isDeferred(shape, value))
+                || (isTree(trial(tree, outer.named(), null), shape, value, initial) && !tree.isExcessive())) {
             Tracker.write(out, shape, value, initial);
             return;
         }
-        int nodes = explore(outer.named(), shape, value, initial).size();
+        int nodes = nodesIfUnshared(out, new Expansion(mode), shape, value, initial);
+        SharedValues shared = null;
+        if (nodes < 0) {
+            Expansion repeats = new Expansion(Expansion.Mode.SHARED);
+            nodes = explore(repeats, outer.named(), shape, value, initial).size();
+            shared = new SharedValues(repeats::isRepeated);
+        }
         GraphWriter writer = new GraphWriter();
-        out.extend(new Extensions(outer.named(), writer, null));
+        out.extend(new Extensions(outer.named(), writer, null, shared));
         out.raw(HEADER);
         Tracker.write(out, shape, value, initial);
         out.tuple(2 * nodes);
@@ -71,11 +82,38 @@ public final class Graphs {
         }
     }
 
+    /**
+     * Returns the number of nodes, or -1 if the graph needs {@link SharedValues}. Replicas may differ in which records
+     * are shared, so that must decide neither the bytes of a result nor whether a write succeeds.
+     */
+    private static int nodesIfUnshared(
+            Packer out, Expansion graph, Shape<Object> shape, Object value, @Nullable Object initial) {
+        try {
+            int nodes = explore(graph, Extensions.of(out).named(), shape, value, initial)
+                    .size();
+            return graph.isExcessive() && !out.sorts() ? -1 : nodes;
+        } catch (NotEncodableException e) {
+            Tracker tracker = Tracker.of(out);
+            if (out.sorts() || (tracker != null && tracker.undoes())) {
+                throw e;
+            }
+            return -1;
+        }
+    }
+
+    /** Returns whether a state field is so large and immutable that only {@link SharedValues#writing} examines it. */
+    public static boolean isDeferred(Shape<?> shape, @Nullable Object value) {
+        return Containers.size(value) >= Packer.DEFERRED_MIN
+                && (shape instanceof MapShape map
+                        ? map.key().isPlain() && map.inner().isPlain()
+                        : shape instanceof CollectionShape all && all.inner().isPlain());
+    }
+
     /** Reads what {@link #write} has written. {@code root} reads a value of the declared type. */
     public static @Nullable Object read(Unpacker in, Supplier<@Nullable Object> root) {
         Extensions outer = Extensions.of(in);
         GraphReader reader = new GraphReader();
-        in.extend(new Extensions(outer.named(), null, reader));
+        in.extend(new Extensions(outer.named(), null, reader, new SharedValues(any -> true)));
         Object value = root.get();
         reader.readLinks(in);
         in.extend(outer);
@@ -114,17 +152,18 @@ public final class Graphs {
         try {
             return shape.fold(value, 0);
         } catch (NotEncodableException e) {
-            if (isTree(trial(null, null), shape, value, null)) {
+            if (isTree(trial(new Expansion(Expansion.Mode.WHOLE), null, null), shape, value, null)) {
                 throw e;
             }
-            long ofNodes = explore(null, shape, value, null).digest();
+            long ofNodes = explore(new Expansion(Expansion.Mode.WHOLE), null, shape, value, null)
+                    .digest();
             return Digests.then(ofNodes, shape.fold(value, SHALLOW));
         }
     }
 
-    private static Packer trial(@Nullable NamedShape named, @Nullable GraphWriter writer) {
-        Packer out = Packer.exploring(TRIAL);
-        out.extend(new Extensions(named, writer, null));
+    private static Packer trial(Expansion tracker, @Nullable NamedShape named, @Nullable GraphWriter writer) {
+        Packer out = Packer.exploring(tracker);
+        out.extend(new Extensions(named, writer, null, null));
         return out;
     }
 
@@ -139,9 +178,13 @@ public final class Graphs {
     }
 
     private static GraphWriter explore(
-            @Nullable NamedShape named, Shape<Object> shape, Object value, @Nullable Object initial) {
+            Expansion tracker,
+            @Nullable NamedShape named,
+            Shape<Object> shape,
+            Object value,
+            @Nullable Object initial) {
         GraphWriter writer = new GraphWriter();
-        Packer out = trial(named, writer);
+        Packer out = trial(tracker, named, writer);
         Tracker.write(out, shape, value, initial);
         writer.writeLinks(out);
         return writer;

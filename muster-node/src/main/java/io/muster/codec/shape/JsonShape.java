@@ -54,6 +54,14 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
      */
     public Object value(@Nullable Object tree) {
         try {
+            return convert(tree);
+        } catch (RejectedValueException e) {
+            return DecodingClock.retry(e, tree, () -> convert(tree));
+        }
+    }
+
+    private Object convert(@Nullable Object tree) {
+        try {
             return Objects.requireNonNull(binding.read(JsonText.write(tree), type), "null");
         } catch (Exception e) {
             // JSON libraries quote values in their messages, so omit the message if a member is sensitive.
@@ -103,6 +111,9 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
             } catch (IllegalArgumentException e) {
                 throw refusal("cannot be read from its own JSON", e, " (" + e.getMessage() + ")");
             }
+        } else if (out.readsBack()) {
+            Object written = tree;
+            var unused = ReadBack.require(type, () -> value(written));
         }
         if (tree == null) {
             JsonLikeShape.writeNull(out);

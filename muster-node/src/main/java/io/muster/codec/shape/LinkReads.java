@@ -5,7 +5,6 @@ import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.Opcodes;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,7 +15,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -50,12 +48,7 @@ final class LinkReads {
                 walk.parts.put(made.type(), made.members());
             }
         }
-        walk.follow(
-                record.type(),
-                Stream.of(record.type().getRecordComponents())
-                        .map(RecordComponent::getType)
-                        .map(Class::descriptorString)
-                        .collect(Collectors.joining("", "<init>(", ")V")));
+        walk.follow(record.type(), RecordCode.constructor(record.type()));
         while (!walk.open.isEmpty()) {
             Code code = walk.open.remove();
             try {

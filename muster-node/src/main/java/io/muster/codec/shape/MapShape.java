@@ -10,6 +10,8 @@ import io.muster.codec.type.Pairs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a map as a MessagePack map, with keys of any type. */
@@ -37,11 +39,47 @@ public record MapShape(
         out.map(count);
         if (Tracker.canWait(out, count) && key.isPlain() && inner.isPlain()) {
             Map<Object, Object> held = freeze(value);
-            out.later(rest -> write(rest, held, count));
+            out.later(SharedValues.ofField(out, this, value, rest -> write(rest, held, count)));
+        } else if (count >= Packer.DEFERRED_MIN && out.exact() && Graphs.isDeferred(this, value)) {
+            SharedValues.ofField(out, this, value, to -> write(to, value, count))
+                    .accept(out);
         } else if (count > 0) {
-            write(out, inOrderOfGraph(out, value), count);
+            if (out.readsBack()) {
+                ReadBack.keys(out, key, value, value.keySet());
+            }
+            write(out, inOrderOfGraph(out, shadowedFirst(out, value)), count);
         }
         out.end();
+    }
+
+    /**
+     * Moves the entries that an equal key hides to the front. A key that was changed and put again is in a hash table
+     * twice, and decoding keeps the later entry, which must be the one that a lookup finds.
+     */
+    @SuppressWarnings("ReferenceEquality") // the value of this very entry
+    private Map<Object, Object> shadowedFirst(Packer out, Map<Object, Object> value) {
+        if (!(out.exact() || out.readsBack())
+                || key.isPlain()
+                || !Containers.hasNoOrder(value)
+                || Graphs.isWritten(out)) {
+            return value;
+        }
+        Predicate<Map.Entry<Object, Object>> shadowed =
+                entry -> value.getOrDefault(entry.getKey(), entry.getValue()) != entry.getValue();
+        try {
+            if (value.entrySet().stream().noneMatch(shadowed)) {
+                return value;
+            }
+            Map<Object, Object> ordered = new DecodedEntries();
+            Stream.concat(
+                            value.entrySet().stream().filter(shadowed),
+                            value.entrySet().stream().filter(shadowed.negate()))
+                    .forEach(entry -> ordered.put(entry.getKey(), entry.getValue()));
+            return ordered;
+        } catch (RuntimeException | StackOverflowError unhashable) {
+            // ReadBack refuses such a key.
+            return value;
+        }
     }
 
     private Map<Object, Object> inOrderOfGraph(Packer out, Map<Object, Object> value) {
@@ -66,7 +104,7 @@ public record MapShape(
     /** Writes a map without its class. */
     public void writeEntries(Packer out, Map<Object, Object> value) {
         out.map(value.size());
-        write(out, value, value.size());
+        SharedValues.writing(out, this, false, to -> write(to, value, value.size()));
         out.end();
     }
 
@@ -149,6 +187,7 @@ public record MapShape(
             return target;
         }
         int count = in.map();
+        long start = in.position();
         boolean hasClassKeys = Singletons.canOccurIn(key);
         List<@Nullable Object> read = in.watchesOrder() && kind.sorted() ? new ArrayList<>() : null;
         for (int i = 0; i < count; i++) {
@@ -163,6 +202,7 @@ public record MapShape(
         if (read != null && !SortOrders.sameSequence(read, target.keySet())) {
             in.noteReordered();
         }
+        count = target.size() < count ? in.distinctKeys(start, count, true) : count;
         in.noteSize(count, target.size());
         in.end();
         return target;
@@ -170,6 +210,13 @@ public record MapShape(
 
     @Override
     public long digest(Map<Object, Object> value, int depth) {
+        int size = value.size();
+        return size < DigestMemo.LARGE
+                ? hash(value, depth)
+                : DigestMemo.of(this, value, depth, size, () -> hash(value, depth));
+    }
+
+    private long hash(Map<Object, Object> value, int depth) {
         int below = Digests.below(depth);
         long sum = value.size();
         if (sum == 0) {

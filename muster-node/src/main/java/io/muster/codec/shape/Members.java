@@ -262,6 +262,12 @@ public final class Members {
      * differ between JVMs and versions.
      */
     public long digest(Object target, int depth) {
+        return hasLinks()
+                ? DigestMemo.of(this, target, depth, list.length, () -> hash(target, depth))
+                : hash(target, depth);
+    }
+
+    private long hash(Object target, int depth) {
         int below = Digests.below(depth);
         long sum = 0;
         for (int i = 0; i < list.length; i++) {

@@ -65,7 +65,7 @@ public final class NamedShape implements Shape<Object> {
 
     /** Returns the argument of {@link Packer#extend} and {@link Unpacker#extend} that allows named values. */
     public Object extensions() {
-        return new Extensions(this, null, null);
+        return new Extensions(this, null, null, null);
     }
 
     /** Writes a value that its declared shape cannot encode, or returns false if it is not part of a result. */

@@ -1,5 +1,6 @@
 package io.muster.codec.shape;
 
+import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Wrappers;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public interface NoteReader {
     /** Returns whether a decoded collection or map has other references. */
     boolean isShared(Object container);
 
+    /** Records that a decoded collection or map has other references. */
+    void share(Object container);
+
     /** Returns a value without its unmodifiable and synchronized wrappers. */
     Wrappers.Unwrapped unwrap(Object value);
 
@@ -40,6 +44,20 @@ public interface NoteReader {
         if (earlier != null) {
             return earlier;
         }
+        SharedValues shared = Extensions.of(in).shared();
+        return shared == null || shape instanceof OptionalShape
+                ? content(in, shape, initial)
+                : shared.read(in, shape, initial);
+    }
+
+    /** Returns the failure for a reference to a shared object that this build has not decoded with the same type. */
+    static MalformedValueException lostObject(Unpacker in) {
+        return in.malformed("a reference leads to an object in a member that was removed or has another type."
+                + " Restore that member, and empty it before you change it");
+    }
+
+    /** Like {@link #next}, for a value that is no reference. */
+    static @Nullable Object content(Unpacker in, Shape<Object> shape, @Nullable Object initial) {
         NoteReader reader = of(in);
         if (reader != null && reader.hasNotes()) {
             return reader.read(in, shape, initial);

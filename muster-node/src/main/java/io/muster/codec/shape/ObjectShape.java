@@ -7,6 +7,7 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.MemberAccess;
 import io.muster.codec.type.RemovedMembers;
+import io.muster.platform.ProbeScope;
 import io.muster.platform.ReplayScope;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -172,14 +173,17 @@ public final class ObjectShape implements Shape<Object> {
                     position, "cannot instantiate " + type.getSimpleName() + ": " + e, e, true);
         }
         GraphReader graph = GraphReader.of(in);
-        boolean[] stored = NoteReader.of(in) == null ? null : new boolean[members.count()];
+        boolean blank = factory instanceof BlankInstances.Blank;
+        boolean[] stored = NoteReader.of(in) == null && !blank && !ProbeScope.checksNewWrite()
+                ? null
+                : new boolean[members.count()];
         Object value = graph != null && in.pairIsNext() && singleton() == null
                 ? graph.define(in, members, made, made, stored)
                 : set(made, members.read(in, made, stored));
         if (stored != null && defaults.areUnchecked(stored)) {
             defaults.check(in, members, stored, this::make);
         }
-        return value;
+        return stored != null && blank ? defaults.complete(in, members, stored, value) : value;
     }
 
     /** Returns an instance with the decoded {@code values}, given the result of {@link #make}. */

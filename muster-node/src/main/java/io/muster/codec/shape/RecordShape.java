@@ -7,6 +7,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.type.Added;
 import io.muster.codec.type.MemberAccess;
 import io.muster.codec.type.RemovedMembers;
+import io.muster.platform.ProbeScope;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -33,6 +34,7 @@ public final class RecordShape implements Shape<Object> {
     };
 
     private final Class<?> type;
+    private final boolean isRecord;
     private final Subclasses subclasses;
     private final String name;
     private final RemovedMembers removed;
@@ -56,6 +58,7 @@ public final class RecordShape implements Shape<Object> {
     RecordShape(Class<?> type, Subclasses subclasses) {
         this.subclasses = subclasses;
         this.type = type;
+        isRecord = type.isRecord();
         name = type.getSimpleName();
         removed = new RemovedMembers(type);
         defaults = new MemberDefaults(type);
@@ -126,7 +129,14 @@ public final class RecordShape implements Shape<Object> {
             if (graph != null && type.isRecord() && members.hasLinks()) {
                 checkConstructor();
             }
-            members.write(out, value, null);
+            if (out.readsBack() && mayReject() && ReadBack.copy(out, this, value, copy -> {})) {
+                // The copy has covered the members.
+                out.readBack(false);
+                members.write(out, value, null);
+                out.readBack(true);
+            } else {
+                members.write(out, value, null);
+            }
         }
     }
 
@@ -154,32 +164,55 @@ public final class RecordShape implements Shape<Object> {
         }
         GraphReader graph = GraphReader.of(in);
         if (graph != null && blank != null && in.pairIsNext()) {
-            return graph.define(in, members, blank.make(), null, null);
+            boolean[] present = new boolean[members.count()];
+            return defaults.complete(in, members, present, graph.define(in, members, blank.make(), null, present));
         }
         long position = in.position();
         NoteReader notes = NoteReader.of(in);
-        boolean[] stored = notes == null && blank == null ? null : new boolean[members.count()];
+        boolean[] stored =
+                isRecord && !in.exact() && !ProbeScope.checksNewWrite() ? null : new boolean[members.count()];
         @Nullable Object[] values = members.read(in, null, stored);
-        if (notes == null && !in.watchesSizes()) {
-            return construct(position, null, values, stored);
+        if (stored != null && !isRecord) {
+            defaults.initialize(in, members, stored, values);
         }
-        long[] sizes = restore.sizes(values);
-        Object made = construct(position, notes, values, stored);
+        long[] sizes = notes == null && !in.watchesSizes() ? null : restore.sizes(values);
+        Object made = construct(in, position, values, stored);
         restore.compareSizes(in, sizes, made);
-        if (notes != null && stored != null && defaults.areUnchecked(stored)) {
-            defaults.check(in, members, stored, () -> construct(position, notes, values, stored));
+        if (stored != null && defaults.areUnchecked(stored)) {
+            defaults.check(in, members, stored, () -> construct(in, position, values, stored));
         }
         return made;
     }
 
-    private Object construct(
-            long position, @Nullable NoteReader notes, @Nullable Object[] values, boolean @Nullable [] stored) {
+    /** Returns whether a load runs a constructor that it cannot bypass, and that may reject the stored values. */
+    boolean mayReject() {
+        return isRecord ? RecordCode.checks(type) : restore.needsConstructor();
+    }
+
+    private Object call(Unpacker in, @Nullable Object[] values, boolean @Nullable [] stored) {
+        NoteReader notes = NoteReader.of(in);
+        // Overwrite what the constructor assigns: it may copy an argument, but the stored field may hold another
+        // object.
+        return stored == null || !in.exact()
+                ? factory.make(values)
+                : restore.make(notes, values, stored, notes != null && (mutable || notes.hasNotes()));
+    }
+
+    private Object callAtAnyTime(Unpacker in, @Nullable Object[] values, boolean @Nullable [] stored) {
+        if (stored != null && isRecord && in.exact() && mayReject()) {
+            return DecodingClock.reproduce(
+                    values, () -> call(in, values, stored), made -> restore.holds(made, values, stored));
+        }
         try {
-            // Overwrite what the constructor assigns: it may copy an argument, but the stored field may hold another
-            // object.
-            return notes == null || stored == null
-                    ? factory.make(values)
-                    : restore.make(notes, values, stored, mutable || notes.hasNotes());
+            return call(in, values, stored);
+        } catch (RuntimeException e) {
+            return DecodingClock.retry(e, values, () -> call(in, values, stored));
+        }
+    }
+
+    private Object construct(Unpacker in, long position, @Nullable Object[] values, boolean @Nullable [] stored) {
+        try {
+            return callAtAnyTime(in, values, stored);
         } catch (RuntimeException e) {
             if (blank != null && stored != null && ConstructorRestore.all(stored)) {
                 // The encoded object had these values, perhaps through its setters.

@@ -41,7 +41,7 @@ final class SortOrders {
     }
 
     /** Returns the comparator of a container, or null for the natural order. */
-    private static @Nullable Comparator<?> comparator(@Nullable Object container) {
+    static @Nullable Comparator<?> comparator(@Nullable Object container) {
         Comparator<?> found = container instanceof PriorityBlockingQueue<?> queue
                 ? queue.comparator()
                 : Containers.comparator(container);

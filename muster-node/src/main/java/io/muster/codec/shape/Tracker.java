@@ -27,6 +27,16 @@ public interface Tracker {
     /** Called before a null {@code Optional} is written, which will be decoded as an empty one. */
     default void nullOptional() {}
 
+    /** Returns whether the bytes are kept, and not only examined. */
+    default boolean stores() {
+        return false;
+    }
+
+    /** Returns whether the state is saved to undo a write, whose result is then a failure to save it. */
+    default boolean undoes() {
+        return false;
+    }
+
     /** Called after the root of a graph. The values that follow are members of objects within it. */
     default void beginLinks() {}
 
@@ -37,10 +47,21 @@ public interface Tracker {
 
     /** Writes a field or an element like {@link Shape#put(Packer, Object, Object)}, through the tracker if any. */
     static void write(Packer out, Shape<Object> shape, @Nullable Object value, @Nullable Object initial) {
-        GraphWriter graph = Extensions.of(out).writer();
+        Extensions extensions = Extensions.of(out);
+        GraphWriter graph = extensions.writer();
         if (graph != null && value != null && graph.refers(out, shape, value)) {
             return;
         }
+        SharedValues shared = extensions.shared();
+        if (shared != null && value != null) {
+            shared.write(out, shape, value, initial);
+        } else {
+            writeContent(out, shape, value, initial);
+        }
+    }
+
+    /** Like {@link #write}, but never writes a reference in place of the value. */
+    static void writeContent(Packer out, Shape<Object> shape, @Nullable Object value, @Nullable Object initial) {
         Tracker tracker = of(out);
         if (tracker == null || value == null) {
             if (tracker != null && shape instanceof OptionalShape) {
@@ -55,7 +76,9 @@ public interface Tracker {
     /** Like {@link Packer#canWait}, but false while the tracker needs positions. */
     static boolean canWait(Packer out, int elements) {
         Tracker tracker = of(out);
-        return out.canWait(elements) && (tracker == null || !tracker.needsPositions());
+        return out.canWait(elements)
+                && Extensions.of(out).shared() == null
+                && (tracker == null || !tracker.needsPositions());
     }
 
     /**

@@ -16,12 +16,24 @@ public record ValueCodecShape(ValueCodec<Object> codec) implements Shape<Object>
 
     @Override
     public void write(Packer out, Object value) {
-        out.binary(codec.encode(value));
+        byte[] bytes = codec.encode(value);
+        out.binary(bytes);
+        if (out.readsBack()) {
+            var unused = ReadBack.require(codec.type(), () -> decode(bytes));
+        }
     }
 
     @Override
     public Object read(Unpacker in) {
-        return codec.decode(in.binary());
+        return decode(in.binary());
+    }
+
+    private Object decode(byte[] bytes) {
+        try {
+            return codec.decode(bytes);
+        } catch (RuntimeException e) {
+            return DecodingClock.retry(e, null, () -> codec.decode(bytes));
+        }
     }
 
     @Override

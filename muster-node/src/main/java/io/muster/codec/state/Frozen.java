@@ -45,6 +45,7 @@ public final class Frozen implements StateWriter {
         Frozen frozen = new Frozen();
         Packed packed = frozen.new Packed();
         Packer out = new Packer(packed, packed);
+        out.readBack(true);
         try {
             state.accept(out);
             out.flush();
@@ -81,6 +82,7 @@ public final class Frozen implements StateWriter {
     @Override
     public void write(OutputStream to) {
         Packer out = new Packer(to);
+        out.readBack(true);
         parts.forEach(part -> part.accept(out));
         out.flush();
     }

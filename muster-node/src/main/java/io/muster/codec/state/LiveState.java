@@ -336,7 +336,7 @@ public final class LiveState {
                 lost.add(name(ids.get(i)));
             }
             if (in.takeShrunk() && !resets) {
-                Losses.addElements(in, fields.get(place).id());
+                Losses.addElements(fields.get(place).id());
             }
         }
         return filled;

@@ -6,7 +6,10 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.NoteReader;
 import io.muster.codec.shape.Shape;
+import io.muster.codec.shape.SharedValues;
+import io.muster.codec.shape.Tracker;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayList;
@@ -116,10 +119,12 @@ final class MapChanges {
         removed.forEach(key -> shape.key().put(out, key));
         out.end();
         out.map(put.size() / 2);
-        for (int i = 0; i < put.size(); i += 2) {
-            shape.key().put(out, put.get(i));
-            shape.inner().put(out, put.get(i + 1));
-        }
+        SharedValues.writing(out, shape, false, to -> {
+            for (int i = 0; i < put.size(); i += 2) {
+                Tracker.write(to, shape.key(), put.get(i), null);
+                Tracker.write(to, shape.inner(), put.get(i + 1), null);
+            }
+        });
         out.end();
     }
 
@@ -183,9 +188,12 @@ final class MapChanges {
             map.remove(shape.key().take(in));
         }
         in.end();
-        for (int left = in.map(); left > 0; left--) {
-            map.put(shape.key().take(in), shape.inner().take(in));
-        }
+        SharedValues.reading(in, () -> {
+            for (int left = in.map(); left > 0; left--) {
+                map.put(NoteReader.next(in, shape.key(), null), NoteReader.next(in, shape.inner(), null));
+            }
+            return map;
+        });
         in.end();
         if (map.size() != size) {
             throw in.malformed("the copy of a map has " + map.size() + " entries after its changes, not " + size);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param position the offset of the value from the start of its state field, in bytes
  * @param id equal for all references to one object; 0 if there is only one
- * @param flags a sum of {@link #INITIAL}, {@link #LIKE_INITIAL}, {@link #SUBCLASS} and {@link #REFILL}
+ * @param flags a sum of constants such as {@link #INITIAL}
  * @param form the name of a subclass or of a form in {@link ContainerForms}; empty if the value is decoded as usual
  * @param capacity the number of buckets of a hash table; 0 if it does not matter
  * @param wrappers the names of the {@link Wrappers} around the object, outermost first
@@ -39,6 +39,9 @@ record Note(long position, int id, int flags, String form, int capacity, List<St
 
     /** The hash table may be decoded into the one that the constructor of the enclosing object creates. */
     static final int REFILL = 8;
+
+    /** A placeholder stands for the value. Every reader of notes skips the value of an id that it has decoded. */
+    static final int OMITTED = 16;
 
     /** The note that says nothing. */
     static final Note NONE = new Note(0, 0, 0, "", 0, List.of());

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * encodes the field up to its last note.
  */
 final class NotedWriter implements Tracker {
+    /** An empty extension, which no decoder takes for a value. */
+    private static final byte[] PLACEHOLDER = {(byte) 0xc7, 0, 7};
+
     private final @Nullable Subclasses subclasses;
     private final List<Note> notes = new ArrayList<>();
 
@@ -87,6 +90,16 @@ final class NotedWriter implements Tracker {
     }
 
     @Override
+    public boolean stores() {
+        return !measuring;
+    }
+
+    @Override
+    public boolean undoes() {
+        return subclasses == null;
+    }
+
+    @Override
     public boolean needsPositions() {
         return next < notes.size();
     }
@@ -104,6 +117,10 @@ final class NotedWriter implements Tracker {
             next++;
             if (measuring && !needsPositions()) {
                 throw new Measured();
+            }
+            if (note.has(Note.OMITTED)) {
+                out.raw(PLACEHOLDER);
+                return;
             }
         }
         if (subclasses != null && Subclasses.isSubclass(shape, value)) {

@@ -195,7 +195,7 @@ public final class Parts {
         private <T> T read(String name, TypeCodec<T> codec) {
             T value = Objects.requireNonNull(codec.read(in), name);
             if (in.takeShrunk()) {
-                Losses.addElements(in, where + "." + name);
+                Losses.addElements(where + "." + name);
             }
             return value;
         }

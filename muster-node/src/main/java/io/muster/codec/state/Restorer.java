@@ -85,6 +85,11 @@ final class Restorer implements NoteReader {
     }
 
     @Override
+    public void share(Object container) {
+        sharedContainers.add(unwrap(container).target());
+    }
+
+    @Override
     public Wrappers.Unwrapped unwrap(Object value) {
         return wrappers.unwrap(value);
     }
@@ -118,6 +123,8 @@ final class Restorer implements NoteReader {
                     in,
                     note.has(Note.SUBCLASS) ? Objects.requireNonNull(subclasses).named(in, note.form(), shape) : shape,
                     target);
+        } else if (note.has(Note.OMITTED)) {
+            throw NoteReader.lostObject(in);
         } else {
             target = decode(in, shape, note, model);
         }

@@ -8,6 +8,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.CollectionShape;
 import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.ReadBack;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.StoredNames;
 import io.muster.codec.type.Containers;
@@ -18,6 +19,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -87,6 +89,16 @@ public final class StateField {
     /** Returns the codec of the field's type. */
     public TypeCodec<Object> codec() {
         return codec;
+    }
+
+    /** See {@link ReadBack#hasForeignParts}. */
+    public boolean hasForeignParts() {
+        return ReadBack.hasForeignParts(codec.shape());
+    }
+
+    /** See {@link ReadBack#expiringRecords}. */
+    public List<String> expiringRecords() {
+        return ReadBack.expiringRecords(codec.shape());
     }
 
     /** Returns the value of the field in an instance. */

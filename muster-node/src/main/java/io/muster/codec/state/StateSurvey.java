@@ -45,6 +45,11 @@ final class StateSurvey implements LiveState.Survey {
     /** The number of mutable objects at which a survey becomes slow enough for callers to notice. */
     private static final int BRIEF_MAX = 50_000;
 
+    // Shared objects are written for each reference, so that a later build may remove any field that holds them. That
+    // ends when the repeated values exceed this number, plus a multiple of the other values.
+    private static final int REPEATS_MIN = 1 << 18;
+    private static final int REPEATS_RATIO = 16;
+
     private final Purpose purpose;
     private final Wrappers wrappers = new Wrappers();
     private final ValueNotes valueNotes = new ValueNotes(wrappers);
@@ -54,6 +59,7 @@ final class StateSurvey implements LiveState.Survey {
     private final RecordTrials trials = new RecordTrials();
     private int ids;
     private int surveyed;
+    private long repeatsLeft = REPEATS_MIN;
 
     private enum Purpose {
         SNAPSHOT,
@@ -64,6 +70,9 @@ final class StateSurvey implements LiveState.Survey {
     /** One object of the state. It gets an id when a second reference to it is found. */
     private static final class Identity {
         private int id;
+
+        /** The shape with which a reader has decoded the object by now, or null. */
+        private @Nullable Shape<?> decodedAs;
     }
 
     /** Thrown to end a walk early: an inspection has seen enough of a field, or a time-limited survey is too large. */
@@ -177,6 +186,9 @@ final class StateSurvey implements LiveState.Survey {
         private int depth;
         private int visited;
 
+        /** The number of enclosing views of a map, whose content a reader skips. */
+        private int views;
+
         /**
          * The number of enclosing objects that were visited before. Revisiting their parts does not make those shared.
          */
@@ -201,7 +213,10 @@ final class StateSurvey implements LiveState.Survey {
                 if (purpose == Purpose.SNAPSHOT) {
                     throw withStateAdvice(e);
                 }
-                if (purpose == Purpose.INSPECTION && !(e.getCause() instanceof Enough)) {
+                // Only a snapshot learns whether references keep a large field within the depth.
+                boolean unsure = e.reason().equals(Packer.tooDeep().reason())
+                        && Graphs.isDeferred(field.codec().shape(), state.value(index));
+                if (purpose == Purpose.INSPECTION && !unsure && !(e.getCause() instanceof Enough)) {
                     StateFindings.addFailure(withStateAdvice(e));
                 }
                 occurrences.clear();
@@ -247,6 +262,9 @@ final class StateSurvey implements LiveState.Survey {
             isInitial |= depth == 0 && value == initial;
             boolean identified = hasIdentity(target, container);
             Identity known = identified ? identities.get(target) : null;
+            if (known != null && omits(out, shape, known, unwrapped)) {
+                return;
+            }
             Identity identity = known == null && identified ? new Identity() : known;
             if (known == null && identity != null) {
                 identities.put(target, identity);
@@ -275,11 +293,45 @@ final class StateSurvey implements LiveState.Survey {
             }
             occurrences.add(identity);
             notes.add(note);
+            visitParts(out, shape, value, initial, known != null, container && ContainerForms.isView(target));
+        }
+
+        /** Visits the parts of the occurrence that was added last. */
+        private void visitParts(
+                Packer out, Shape<Object> shape, Object value, @Nullable Object initial, boolean known, boolean view) {
+            Identity identity = occurrences.getLast();
             // A graph has each node once, so the parts of a revisited object need ids of their own.
-            int revisits = known == null || inGraph ? 0 : 1;
+            int revisits = !known || Graphs.isWritten(out) ? 0 : 1;
             repeated += revisits;
-            descend(out, note.has(Note.SUBCLASS) ? subclass(shape, value) : shape, value, initial);
+            views += view ? 1 : 0;
+            long values = 1L + (value.getClass().isArray() ? Array.getLength(value) : Containers.size(value));
+            repeatsLeft += repeated > 0 ? -values : REPEATS_RATIO * values;
+            descend(out, notes.getLast().has(Note.SUBCLASS) ? subclass(shape, value) : shape, value, initial);
+            if (identity != null && !known && repeated == 0 && views == 0) {
+                identity.decodedAs = shape;
+            }
+            views -= view ? 1 : 0;
             repeated -= revisits;
+        }
+
+        /** Notes a further reference to an object without its content, if the repeats have reached their limit. */
+        private boolean omits(Packer out, Shape<?> shape, Identity known, Wrappers.Unwrapped value) {
+            if (repeatsLeft >= 0
+                    || depth == 0
+                    || !shape.equals(known.decodedAs)
+                    || Graphs.isWritten(out)
+                    || StateFindings.olderMember() != null) {
+                return false;
+            }
+            known.id = known.id == 0 ? ++ids : known.id;
+            occurrences.add(known);
+            notes.add(new Note(0, 0, Note.OMITTED, "", 0, value.names()));
+            return true;
+        }
+
+        @Override
+        public boolean undoes() {
+            return purpose == Purpose.ROLLBACK;
         }
 
         @Override

@@ -49,7 +49,6 @@ public final class Losses implements AutoCloseable {
     // The members that had a value, and that @Dropped names.
     private Set<String> dropped = Set.of();
     private boolean warns;
-    private boolean undoes;
 
     private Losses(boolean acceptsRenames) {
         this.acceptsRenames = acceptsRenames;
@@ -90,13 +89,10 @@ public final class Losses implements AutoCloseable {
         return open(losses);
     }
 
-    /**
-     * Restores the state from before a failed write, and logs lost elements. Refusing them would halt every replica at
-     * that entry, also in a log that a version of Muster without the check for lost elements has applied.
-     */
+    /** Restores the state from before a failed write. Lost elements are only logged, because no file keeps them. */
+    @SuppressWarnings("try") // the recording is discarded
     public static void undo(Runnable restore) {
-        try (Losses losses = observe()) {
-            losses.undoes = true;
+        try (Losses unused = observe()) {
             restore.run();
         }
     }
@@ -136,23 +132,24 @@ public final class Losses implements AutoCloseable {
     }
 
     /**
-     * Records that a container in a field of a state holds fewer elements than were stored.
-     *
-     * @throws RuntimeException unless the caller of {@link #tolerate} judges the loss, or the loss is accepted
+     * Records that a container in a field of a state holds fewer elements than were stored. A write can cause that, by
+     * making two keys equal, so only the trial of another release may refuse the state.
      */
-    public static void addElements(Unpacker in, String field) {
-        Losses losses = CURRENT.get();
-        if (areTolerated()) {
+    public static void addElements(String field) {
+        if (areTolerated() || !ACCEPTED.contains(field)) {
             add(ELEMENTS + field);
-            return;
         }
-        if (losses == null || !losses.undoes) {
-            requireAccepted(in, field);
+        if (!areTolerated()) {
+            warnOfElements(field);
         }
-        warnOfElements(field);
     }
 
-    /** Throws unless {@code muster.codec.accept-loss} names a field or type that has lost elements. */
+    /** Returns whether the name of a loss is one that {@link #addElements} records. */
+    public static boolean isOfElements(String loss) {
+        return loss.startsWith(ELEMENTS);
+    }
+
+    /** Throws unless {@code muster.codec.accept-loss} names a type that has lost elements. */
     public static void requireAccepted(Unpacker in, String name) {
         if (!ACCEPTED.contains(name)) {
             throw in.malformed("this build would lose " + ELEMENTS + name + ". " + KEEP_ELEMENTS

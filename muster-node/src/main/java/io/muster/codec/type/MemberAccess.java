@@ -131,7 +131,12 @@ public final class MemberAccess {
 
     /** Returns a factory that calls a static method without parameters. */
     public static Factory factory(Method method) {
-        MethodHandle make = open(method, LOOKUP::unreflect).asType(MethodType.genericMethodType(0));
+        return factory(open(method, LOOKUP::unreflect));
+    }
+
+    /** Returns a factory that calls a handle without parameters. */
+    public static Factory factory(MethodHandle handle) {
+        MethodHandle make = handle.asType(MethodType.genericMethodType(0));
         return arguments -> {
             try {
                 return (Object) make.invokeExact();

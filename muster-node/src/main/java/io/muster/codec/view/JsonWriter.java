@@ -25,7 +25,17 @@ import org.jspecify.annotations.Nullable;
 class JsonWriter extends ValueWalk<Writer, IOException> {
     private static final String REPEATED = "(repeated)";
 
+    // Shared objects are written for each reference until the repeated values exceed this number, plus a multiple of
+    // the other values. Only objects with LARGE values or more count.
+    private static final int REPEATS_MIN = 1 << 20;
+    private static final int REPEATS_RATIO = 64;
+    private static final int LARGE = 64;
+
     private final Writer out;
+    private final Set<Object> large = Collections.newSetFromMap(new IdentityHashMap<>());
+    private long repeatsLeft = REPEATS_MIN;
+    private long values;
+    private int repeating;
     /** The mutable objects that enclose the current value. */
     private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
     /**
@@ -54,7 +64,20 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         if (depth > 2 * Packer.DEPTH_MAX) {
             throw Packer.tooDeep();
         }
-        return visit(shape, value);
+        boolean again = !(shape instanceof Scalar) && !large.isEmpty() && large.contains(value);
+        if (again && (repeatsLeft < 0 || depth > Packer.DEPTH_MAX)) {
+            values += LARGE;
+            return tree(REPEATED);
+        }
+        long before = values++;
+        repeating += again ? 1 : 0;
+        repeatsLeft += repeating > 0 ? -1 : REPEATS_RATIO;
+        visit(shape, value);
+        repeating -= again ? 1 : 0;
+        if (values - before >= LARGE) {
+            large.add(value);
+        }
+        return out;
     }
 
     private void nested(Shape<?> shape, @Nullable Object value) throws IOException {
@@ -88,7 +111,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     }
 
     private Writer members(@Nullable String type, Shape<?> shape, Object value) throws IOException {
-        boolean mutable = shape instanceof ObjectShape;
+        boolean mutable = Subclasses.extensible(shape) != null && !shape.isPlain();
         if (mutable && !enter(value)) {
             return tree(REPEATED);
         }

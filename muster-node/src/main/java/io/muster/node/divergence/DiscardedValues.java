@@ -1,6 +1,7 @@
 package io.muster.node.divergence;
 
 import io.muster.ApplyHaltedException;
+import io.muster.codec.type.Losses;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.env.NodeLogger;
@@ -39,13 +40,18 @@ public final class DiscardedValues {
     /**
      * Keeps a snapshot that was loaded without some of its values.
      *
-     * @throws ApplyHaltedException if it cannot be kept, because the next snapshot would replace it
+     * @throws ApplyHaltedException if it has unknown fields and cannot be kept, because the next snapshot replaces it
      */
     public void onSnapshot(SnapshotReader snapshot, List<String> lost) {
         String values = String.join(", ", lost);
         try {
             kept.keep(name, group, snapshot, values);
         } catch (IOException | UncheckedIOException e) {
+            if (lost.stream().allMatch(Losses::isOfElements)) {
+                // This build may have saved the snapshot itself, and must then be able to start.
+                LOG.log(Level.WARNING, NodeCodes.VALUES_LEFT_OUT + " no copy keeps the lost " + values, e);
+                return;
+            }
             ApplyHaltedException halted = new ApplyHaltedException(
                     snapshot.snapshot().last().index(),
                     NodeCodes.VALUES_LEFT_OUT + " this build has no field for " + values + " of group " + name
@@ -82,6 +88,9 @@ public final class DiscardedValues {
                 ? null
                 : NodeCodes.VALUES_LEFT_OUT + " group " + name + " was loaded without the values of "
                         + String.join("; of ", places)
+                        + (places.stream().anyMatch(Losses::isOfElements)
+                                ? ". Elements are lost if a write or a new build makes two keys equal"
+                                : "")
                         + ". Restore the fields, or name them in @Dropped. Delete a kept file that you do not need";
     }
 }

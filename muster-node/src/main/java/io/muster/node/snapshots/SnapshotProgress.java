@@ -62,4 +62,11 @@ public final class SnapshotProgress {
         endedAt = nanoTime.getAsLong();
         underway = false;
     }
+
+    /** Reports that the state could not be saved. */
+    public void onFailure(Exception why) {
+        listener.accept(why);
+        // Only a snapshot ends the reports of this failure, so the next save must not be a delta.
+        deltaBytes = Long.MAX_VALUE;
+    }
 }

@@ -302,10 +302,8 @@ public final class SnapshotWorker implements Duty {
      * is lost, but the Raft log keeps growing until a later snapshot succeeds.
      */
     public static void notTaken(int group, SnapshotMark mark, SnapshotProgress progress, Exception why) {
-        progress.listener.accept(why);
+        progress.onFailure(why);
         progress.failure = why;
-        // Only a snapshot ends the reports of this failure, so the next save must not be a delta.
-        progress.deltaBytes = Long.MAX_VALUE;
         progress.end();
         progress.metrics.snapshotFailed();
         progress.metrics.observer().snapshotFailed(group, why);

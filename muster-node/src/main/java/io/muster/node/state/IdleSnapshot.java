@@ -1,7 +1,9 @@
 package io.muster.node.state;
 
 import io.muster.codec.StateFindings;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.duty.ConfinedTo;
+import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.snapshots.SnapshotProgress;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.snapshot.SnapshotStore;
@@ -53,7 +55,7 @@ final class IdleSnapshot {
         unsaved = false;
         long lastCommand = state.state().releases().lastCommand();
         boolean saved = store.marks(group).stream().anyMatch(mark -> mark.last().index() >= lastCommand);
-        StateWriter frozen = saved ? null : freeze(state);
+        StateWriter frozen = saved ? null : freeze(state, progress);
         if (frozen == null) {
             return null;
         }
@@ -62,13 +64,22 @@ final class IdleSnapshot {
         return SnapshotTask.Save.ofIdle(group, state.mark(), progress, frozen);
     }
 
-    private static @Nullable StateWriter freeze(GroupStateMachine state) {
+    private static @Nullable StateWriter freeze(GroupStateMachine state, SnapshotProgress progress) {
+        DivergenceDetector detector = state.detector();
+        if (detector != null) {
+            progress.listener = detector.snapshots()::onSnapshot;
+        }
         try (StateFindings findings = StateFindings.ofSnapshot(null)) {
             findings.giveUpIfLarge();
-            return state.freeze();
-        } catch (RuntimeException e) {
-            // Skips this snapshot silently. The next regular snapshot reports the same failure.
-            return null;
+            try {
+                return state.freeze();
+            } catch (RuntimeException e) {
+                // Other failures are left to the next regular snapshot.
+                if (e instanceof NotEncodableException && findings.largeField() == null) {
+                    progress.onFailure(e);
+                }
+                return null;
+            }
         }
     }
 }

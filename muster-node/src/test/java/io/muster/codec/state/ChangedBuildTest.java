@@ -115,6 +115,14 @@ class ChangedBuildTest {
         }
     }
 
+    /** Outside a trial the load succeeds, and the node learns that it must keep the snapshot. */
+    private static void assertReported(String field, Runnable load) {
+        try (Losses losses = Losses.observe()) {
+            load.run();
+            assertEquals(List.of("elements of " + field), losses.names());
+        }
+    }
+
     private static void assertRefused(String text, Runnable load) {
         String message = assertThrows(MalformedValueException.class, load::run).getMessage();
         assertTrue(message.contains(text), message);
@@ -135,7 +143,7 @@ class ChangedBuildTest {
                 assertEquals(List.of(), trial(new Store(), snapshot));
             } else {
                 assertEquals(List.of("elements of Store." + field), trial(new Store(), snapshot));
-                assertRefused("Store." + field, () -> live(new Store()).read(new Unpacker(snapshot)));
+                assertReported("Store." + field, () -> live(new Store()).read(new Unpacker(snapshot)));
             }
         }
     }
@@ -149,7 +157,7 @@ class ChangedBuildTest {
         parts.write(out, to -> to.value("keys", Keys.class, new Keys(Set.of(new Key("a"), new Key("A")))));
         LATER.set(true);
 
-        assertRefused(
+        assertReported(
                 "Store.keys",
                 () -> parts.read(new Unpacker(out.toByteArray()), from -> from.value("keys", Keys.class)));
     }

@@ -67,6 +67,12 @@ final class BeanGroupState {
         beans.forEach(bean -> states.put(bean.name(), BeanState.of(bean, plain.of(bean))));
     }
 
+    List<String> hazards() {
+        return states.values().stream()
+                .flatMap(state -> state.hazard().stream())
+                .toList();
+    }
+
     Instant lastTime() {
         return lastTime;
     }

@@ -5,14 +5,17 @@ import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.SnapshotMethods;
 import io.muster.codec.Codecs;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.LiveState;
 import io.muster.codec.state.Parts;
 import io.muster.codec.type.Losses;
 import io.muster.codes.DeploymentErrors;
+import java.io.OutputStream;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,19 @@ final class BeanState {
             String why = e.getMessage() == null ? e.toString() : e.getMessage();
             throw new DeploymentRejectedException(List.of(DeploymentErrors.SNAPSHOT_UNREADABLE + " "
                     + bean.javaClass().getSimpleName() + ": its empty state cannot be saved and restored: " + why));
+        }
+    }
+
+    /** Returns why no snapshot of the newly constructed bean could be loaded, or empty if one could. */
+    Optional<String> hazard() {
+        Packer out = new Packer(OutputStream.nullOutputStream());
+        out.readBack(true);
+        try {
+            fields.write(out);
+            return Optional.empty();
+        } catch (NotEncodableException e) {
+            return Optional.of(DeploymentErrors.SNAPSHOT_UNREADABLE + " " + e.path() + ": its initial value is "
+                    + e.reason() + ", so no snapshot could be loaded. Use another type, such as a Map for a cache");
         }
     }
 

@@ -19,6 +19,7 @@ import io.muster.codec.type.ZonedTimes;
 import io.muster.codec.view.Excerpt;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
+import io.muster.platform.ProbeScope;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.CodeOutline;
@@ -220,6 +221,11 @@ public final class BeanStateMachine
                 .orElse(method.id());
     }
 
+    /** Returns the problems of the initial state that stop the creation of a cluster. Call it before any write. */
+    public List<String> hazards() {
+        return state.hazards();
+    }
+
     /** Log time of the last applied entry. */
     public Instant lastTime() {
         return state.lastTime();
@@ -306,6 +312,7 @@ public final class BeanStateMachine
     @Override
     public void save(OutputStream to) {
         Packer out = new Packer(to);
+        out.readBack(true);
         state.write(out);
         out.flush();
     }
@@ -436,7 +443,8 @@ public final class BeanStateMachine
         public @Nullable String unknownPart(byte[] command) {
             try (Losses losses = Losses.record()) {
                 checkedCall = table.decode(command, 0);
-                checked = command;
+                // Arguments that hold a time or a random value are decoded again in the scope of their entry.
+                checked = ProbeScope.hasSuppliedValues() ? null : command;
                 return losses.names().isEmpty() ? null : String.join(", ", losses.names()) + " in " + describe(command);
             } catch (CommandRejectedException e) {
                 // No build can have written these bytes, so they are rejected when they are applied.

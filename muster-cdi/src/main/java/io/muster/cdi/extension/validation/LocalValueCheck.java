@@ -202,6 +202,7 @@ public final class LocalValueCheck {
             if (writes.contains(method)) {
                 reportWrite(method, analysis);
                 new HashOrderCheck(analysis.flow(), table.where(method), problems).run();
+                new ComparatorCheck(bean, analysis.flow(), table.where(method), problems).run();
                 new UntypedMapCheck(bean, method, analysis.flow(), table.where(method), problems).run();
                 checkExceptions(method, table.where(method), analysis.findings());
             } else {

@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the state fields of one class. Reports problems 1202, 1203 and 1205 to 1208. */
+/** Finds the state fields of one class. Reports problems 1202, 1203 and 1205 to 1209. */
 final class StateReader {
     /** The loggers and locks, which hold no data. */
     private static final Set<String> TOOLS = Set.of(
@@ -167,7 +167,19 @@ final class StateReader {
                 checkConstant(id, field);
             }
         });
+        state.fields().forEach(this::checkClocks);
         return state;
+    }
+
+    private void checkClocks(StateField field) {
+        for (String record : field.expiringRecords()) {
+            problems.warning(
+                    DeploymentWarnings.RECORD_READS_CLOCK,
+                    field.id(),
+                    "holds the record " + record + ", whose constructor checks the system clock. If it rejects a"
+                            + " stored value later, no node can load the state. Use Replayable.now() or"
+                            + " Replayable.clock(), or move the check into the write");
+        }
     }
 
     private boolean isState(Field field) {

@@ -106,7 +106,7 @@ final class Element<T> {
             builds.announce();
         }
         return UserValues.encode(
-                () -> codec.encode(value), name, BYTES_MAX, "a key or value of a collection may have 1 MiB");
+                () -> codec.encodeStored(value), name, BYTES_MAX, "a key or value of a collection may have 1 MiB");
     }
 
     /** Encodes the argument of a lookup, or returns null if its class cannot occur in the collection. */

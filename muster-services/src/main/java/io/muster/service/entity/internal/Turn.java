@@ -269,7 +269,7 @@ final class Turn {
         } catch (Unreadable retyped) {
             throw held(retyped);
         }
-        replaceState(RpcMethod.bounded(worker.registry().stateCodec(type).encode(state), "state", address()));
+        replaceState(RpcMethod.bounded(worker.registry().stateCodec(type).encodeStored(state), "state", address()));
     }
 
     void replaceState(Bytes state) {

@@ -68,7 +68,7 @@ public record MessageType<T>(
     }
 
     Bytes encode(T message) {
-        return encode(message, codec::encode);
+        return encode(message, codec::encodeStored);
     }
 
     /**

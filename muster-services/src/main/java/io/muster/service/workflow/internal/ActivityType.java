@@ -213,7 +213,7 @@ public final class ActivityType implements RecordedArguments.Callee {
             CurrentActivity.set(null);
         }
         try {
-            return Payloads.encode(resultLabel, () -> result.encode(value));
+            return Payloads.encode(resultLabel, () -> result.encodeStored(value));
         } catch (ServiceException e) {
             // Fails the step without a retry, which would repeat the effect and fail in the same way.
             throw new WorkflowFailure(String.valueOf(e.getMessage()), e);

@@ -205,7 +205,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
 
     Bytes encodeInput(@Nullable Object value) {
         catalog.payloads().beforeWrite(place);
-        return Payloads.encode(inputLabel, () -> input.encode(value));
+        return Payloads.encode(inputLabel, () -> input.encodeStored(value));
     }
 
     Bytes encodeRecordedInput(@Nullable Object value) {
@@ -238,7 +238,7 @@ public final class WorkflowType implements RecordedArguments.Callee {
     }
 
     Bytes encodeResult(@Nullable Object value) {
-        return Payloads.encode(resultLabel, () -> result.encode(value));
+        return Payloads.encode(resultLabel, () -> result.encodeStored(value));
     }
 
     @Nullable

@@ -21,6 +21,7 @@ import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowOptions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -230,5 +231,20 @@ class LostElementsTest {
         Map<String, String> keys = Map.of("muster.codec.accept-loss", "Labels");
         Codecs.configure(MusterConfig.read(keys::get, keys.keySet()).orThrow());
         assertEquals(1, map.get("k").all().size());
+    }
+
+    record Groups(List<String> tags) {
+        Groups {
+            tags = new ArrayList<>(new LinkedHashSet<>(tags));
+        }
+    }
+
+    @Test
+    void theBuildThatStoresAValueReadsIt() {
+        Groups groups = new Groups(List.of("a"));
+        groups.tags().add("a");
+        var map = node.collections().map("m", String.class, Groups.class);
+        map.put("k", groups);
+        assertEquals(List.of("a"), map.get("k").tags());
     }
 }

@@ -1,0 +1,125 @@
+package io.muster.codec.shape;
+
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.Packer;
+import io.muster.codec.msgpack.Unpacker;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes or reads the records and containers that occur several times in one value. Unlike a node of a graph, such an
+ * object is complete before the first reference to it.
+ *
+ * <pre>
+ *  [extension 8, int id, value] at its first occurrence, and [extension 9, int id] afterwards
+ * </pre>
+ */
+public final class SharedValues {
+    private static final byte[] DEFINITION = {(byte) 0x93, (byte) 0xc7, 0, 8};
+    private static final byte[] REFERENCE = {(byte) 0x92, (byte) 0xc7, 0, 9};
+
+    private final Predicate<Object> repeated;
+    private final Map<Visit, Integer> written = new HashMap<>();
+    private final Map<Long, Visit> read = new HashMap<>();
+    private int ids;
+
+    /** Creates an instance that gives an id to each object that is {@code repeated}. */
+    SharedValues(Predicate<Object> repeated) {
+        this.repeated = repeated;
+    }
+
+    /** Applies {@link #writing} to the content of a container, if that is the value of a large state field. */
+    static Consumer<Packer> ofField(Packer out, Shape<?> shape, Object value, Consumer<Packer> content) {
+        Tracker tracker = Tracker.of(out);
+        return tracker != null
+                        && tracker.stores()
+                        && out.depth() == 1
+                        && !Graphs.isWritten(out)
+                        && Graphs.isDeferred(shape, value)
+                ? to -> writing(to, shape, tracker.undoes(), content)
+                : content;
+    }
+
+    /**
+     * Writes the immutable elements of a state field, and shares their parts if a tree would be too large or too deep.
+     * It needs no header, so the thread that encodes the elements can decide that.
+     *
+     * @param undoes see {@link Tracker#undoes}; a tree that is too deep must then fail, as in released versions
+     */
+    public static void writing(Packer out, Shape<?> container, boolean undoes, Consumer<Packer> content) {
+        Object outer = out.extensions();
+        Expansion tree = new Expansion(Expansion.Mode.WHOLE);
+        if (ShapeWalk.isRecursive(container) && ((!fits(tree, content) && !undoes) || tree.isExcessive())) {
+            Expansion repeats = new Expansion(Expansion.Mode.SHARED);
+            // The real run reports a failure.
+            var unused = fits(repeats, content);
+            out.extend(new Extensions(null, null, null, new SharedValues(repeats::isRepeated)));
+        }
+        content.accept(out);
+        out.extend(outer);
+    }
+
+    private static boolean fits(Expansion tracker, Consumer<Packer> content) {
+        Packer trial = Packer.exploring(tracker);
+        trial.array(0);
+        try {
+            content.accept(trial);
+            return true;
+        } catch (NotEncodableException e) {
+            return false;
+        }
+    }
+
+    /** Runs a decoder of what {@link #writing} has written. */
+    public static @Nullable Object reading(Unpacker in, Supplier<@Nullable Object> content) {
+        Object outer = in.extensions();
+        in.extend(new Extensions(null, null, null, new SharedValues(any -> true)));
+        Object value = content.get();
+        in.extend(outer);
+        return value;
+    }
+
+    void write(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
+        if (shape instanceof Scalar || shape instanceof OptionalShape || !repeated.test(value)) {
+            Tracker.writeContent(out, shape, value, initial);
+            return;
+        }
+        Visit visit = new Visit(shape, value);
+        Integer known = written.get(visit);
+        int id = known == null ? ids++ : known;
+        out.raw(known == null ? DEFINITION : REFERENCE);
+        out.integer(id);
+        Tracker tracker = Tracker.of(out);
+        if (known == null) {
+            Tracker.writeContent(out, shape, value, initial);
+            written.put(visit, id);
+        } else if (tracker != null) {
+            tracker.behindAccessor(null);
+        }
+    }
+
+    @Nullable
+    Object read(Unpacker in, Shape<Object> shape, @Nullable Object initial) {
+        if (in.skips(REFERENCE)) {
+            Visit known = read.get(in.integer());
+            if (known == null || !known.shape().equals(shape)) {
+                throw NoteReader.lostObject(in);
+            }
+            return known.value();
+        }
+        long id = in.skips(DEFINITION) ? in.integer() : -1;
+        Object value = NoteReader.content(in, shape, initial);
+        if (id >= 0 && value != null) {
+            read.put(id, new Visit(shape, value));
+            NoteReader notes = NoteReader.of(in);
+            if (notes != null && Shape.isContainer(shape)) {
+                notes.share(value);
+            }
+        }
+        return value;
+    }
+}
