@@ -155,7 +155,8 @@ final class ActiveOutline {
         LocalRelease release = group.state().release();
         // A fingerprint does not show whether the text of muster.release has changed.
         long fingerprint = release.text().isEmpty()
-                ? file.fingerprint(group.id(), view.ledger().active())
+                ? file.fingerprint(
+                        group.id(), view.ledger().active(), group.state().activeProcess())
                 : 0;
         Set<String> proven =
                 active == null ? Set.of() : release.code().unchangedSince(active.with(release.text()), fingerprint);

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline. The entry with
- * that number plus 2^48 holds the fingerprint of a release that has no label, as an int64.
+ * that number plus 2^48 holds the fingerprint of a release that has no label, and the process that
+ * recorded it, as two int64.
  *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
@@ -138,27 +139,29 @@ public final class OutlineFile {
         put(group, -release, label.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Returns the fingerprint of a release's code, or 0. */
-    long fingerprint(int group, long release) {
+    /** Returns the fingerprint of a release's code if {@code process}, which ran it, has recorded that, or else 0. */
+    long fingerprint(int group, long release, long process) {
         byte[] known = get(group, release + FINGERPRINT);
-        return known == null ? 0 : ByteBuffer.wrap(known).getLong();
+        return known == null || ByteBuffer.wrap(known).getLong(Long.BYTES) != process
+                ? 0
+                : ByteBuffer.wrap(known).getLong();
     }
 
     /**
      * Keeps the fingerprint of the last build, which this start is about to overwrite, if that build is the active
      * release of a version without labels. The outlines of that version often cannot prove a write unchanged.
      */
-    void keepFingerprint(int group, LongSupplier ofLastBuild) {
+    void keepFingerprint(int group, long lastProcess, LongSupplier ofLastBuild) {
         long active = active(group);
         byte[] outline = active == 0 || label(group, active) != null ? null : get(group, active);
-        if (outline != null
-                && get(group, active + FINGERPRINT) == null
-                && Arrays.equals(outline, get(group, LAST_BUILD))) {
+        if (outline != null && Arrays.equals(outline, get(group, LAST_BUILD))) {
+
             put(
                     group,
                     active + FINGERPRINT,
-                    ByteBuffer.allocate(Long.BYTES)
+                    ByteBuffer.allocate(2 * Long.BYTES)
                             .putLong(ofLastBuild.getAsLong())
+                            .putLong(lastProcess)
                             .array());
             save();
         }

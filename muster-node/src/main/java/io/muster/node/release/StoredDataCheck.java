@@ -92,8 +92,12 @@ public final class StoredDataCheck {
             }
         }
         long directoryId = storage.metadata().metadata().directoryId();
-        outlines.keepFingerprint(
-                id, () -> new BuildsFile(storage.files(), directoryId).of(id).build());
+        List<Long> starts = storage.metadata().metadata().incarnations();
+        if (starts.size() > 1) {
+            outlines.keepFingerprint(id, starts.get(1) ^ directoryId, () -> new BuildsFile(storage.files(), directoryId)
+                    .of(id)
+                    .build());
+        }
         outlines.put(id, OutlineFile.LAST_BUILD, encoded);
         return null;
     }

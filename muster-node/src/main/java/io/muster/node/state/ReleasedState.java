@@ -82,6 +82,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     private volatile ReleaseView view = ReleaseView.INITIAL;
     private volatile long lastCommand;
+    private volatile long activeProcess;
 
     /**
      * Creates the empty state.
@@ -119,6 +120,11 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     /** Returns the index of the last entry that may have changed the application's state, or 0. */
     public long lastCommand() {
         return lastCommand;
+    }
+
+    /** Returns the last process of this node that the log shows running the active release, or 0. */
+    public long activeProcess() {
+        return activeProcess;
     }
 
     /** Returns whether entries that were in the log at the start have yet to be applied or replaced. */
@@ -197,6 +203,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
         }
         ReleaseLedger.Announcement own = ledger.announcements().get(self);
         announced |= own != null && own.incarnation() == incarnation;
+        if (own != null && own.release() == ledger.active()) {
+            activeProcess = own.incarnation();
+        }
         confirmed |= announced && pending == null;
         if (ledger.opened() != opened) {
             opened = ledger.opened();
