@@ -17,7 +17,6 @@ import io.muster.raft.Membership;
 import io.muster.raft.Role;
 import io.muster.raft.SnapshotMark;
 import io.muster.wire.Call;
-import io.muster.wire.NodeKey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -90,9 +89,13 @@ public class GroupAccess {
     /** Returns the members that keep state, learners included. */
     public List<MemberInfo> holders(Membership members) {
         return members.members().stream()
-                .filter(each -> !node().peerAdmission().peerRegistry().witness(each.key(), MemberInfo.of(each)))
+                .filter(each -> keepsState(each.key(), MemberInfo.of(each)))
                 .map(MemberInfo::of)
                 .toList();
+    }
+
+    private boolean keepsState(long key, MemberInfo member) {
+        return !node().peerAdmission().peerRegistry().witness(key, member);
     }
 
     /**
@@ -102,8 +105,9 @@ public class GroupAccess {
         PublishedStatus seen = local.driver().snapshot();
         long leader =
                 seen.remote() == null ? seen.status().leader() : seen.remote().leader();
-        return holders(seen.members()).stream()
-                .map(each -> NodeKey.of(each.id()))
+        return seen.members().members().stream()
+                .filter(each -> keepsState(each.key(), MemberInfo.of(each)))
+                .map(each -> each.key())
                 .filter(key -> key != node().self() && node().alive(key) && standing.test(standingOf(key)))
                 .sorted(Comparator.comparing((Long key) -> key != leader).thenComparing(Comparator.naturalOrder()))
                 .toList();

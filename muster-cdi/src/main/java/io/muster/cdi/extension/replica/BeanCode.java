@@ -53,6 +53,7 @@ public final class BeanCode {
     private final Map<Class<?>, List<Class<?>>> producers = new HashMap<>();
     private final Config config = ConfigProvider.getConfig();
     private @Nullable Long fingerprint;
+    private CodeFingerprint.@Nullable Covered former;
     private @Nullable Analysis analysis;
 
     /** The results of reading the class files, which are not kept. */
@@ -95,7 +96,14 @@ public final class BeanCode {
     }
 
     long formerFingerprint() {
-        return CodeFingerprint.former(roots, implementations, producers).fingerprint();
+        return former().fingerprint();
+    }
+
+    private synchronized CodeFingerprint.Covered former() {
+        if (former == null) {
+            former = CodeFingerprint.former(roots, implementations, producers);
+        }
+        return former;
     }
 
     Set<String> unchangedSince(CodeOutline recorded, long recordedFingerprint) {
@@ -104,7 +112,8 @@ public final class BeanCode {
                         recorded.operations().keySet().stream().anyMatch(name -> name.startsWith(bean.name() + ".")))
                 .<Class<?>>map(ReplicatedBean::javaClass)
                 .toList();
-        CodeFingerprint.Covered covered = CodeFingerprint.former(earlier, implementations, producers);
+        CodeFingerprint.Covered covered =
+                earlier.equals(roots) ? former() : CodeFingerprint.former(earlier, implementations, producers);
         Set<Class<?>> identical = covered.fingerprint() == recordedFingerprint ? covered.classes() : Set.of();
         List<FormerReach.Write> writes = new ArrayList<>();
         for (ReplicatedBean<?> bean : beans) {
