@@ -1,0 +1,68 @@
+package io.muster.generated.recovery;
+
+import static io.muster.MusterNode.DEFAULT_GROUP;
+import static io.muster.generated.recovery.Nodes.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.Administration;
+import io.muster.ServiceException;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * An operator who runs {@code release force}. An answer may change only if the dry run has listed its write as a loss,
+ * or as unchecked after a power loss.
+ */
+record Force(Nodes nodes, Consumer<String> coverage) {
+    /** Returns why the deployment is still stopped, or null. */
+    String run(String node, boolean acceptsLoss) {
+        return run(node, acceptsLoss, false);
+    }
+
+    private String run(String node, boolean acceptsLoss, boolean isRepeated) {
+        Administration administration = nodes.sim.node(node).administration();
+        Map<String, Long> listed = administration.forceRelease(DEFAULT_GROUP, true, TIMEOUT);
+        nodes.note("force on " + node + " lists " + listed);
+        boolean loses = count(listed, "(dropped|changed): .*") > 0;
+        if (loses) {
+            String refusal = assertThrows(
+                            ServiceException.class, () -> administration.forceRelease(DEFAULT_GROUP, false, TIMEOUT))
+                    .getMessage();
+            assertTrue(refusal.contains("accept-loss"), refusal);
+            if (!acceptsLoss) {
+                coverage.accept("force refused");
+                return refusal;
+            }
+            administration.acceptLoss(DEFAULT_GROUP, TIMEOUT);
+        }
+        boolean aborted = false;
+        try {
+            administration.forceRelease(DEFAULT_GROUP, false, TIMEOUT);
+        } catch (ServiceException e) {
+            assertTrue(!isRepeated && e.getMessage().contains(Nodes.MERGED_NOTES), e::toString);
+            aborted = true;
+        }
+        String stop = nodes.await();
+        if (aborted && stop != null) {
+            return run(node, acceptsLoss, true);
+        }
+        if (stop == null) {
+            String facts = nodes.read(node);
+            if (count(listed, "dropped: the switch.*") > 0) {
+                nodes.receipts.onDroppedSwitch();
+            }
+            String kinds = nodes.losesPower ? "(dropped|changed|unchecked)" : "(dropped|changed)";
+            nodes.receipts.onForce(facts, method -> count(listed, kinds + ": Desk\\." + method + "\\(.*"));
+            coverage.accept(loses ? "force with a loss" : "force without a loss");
+        }
+        return stop;
+    }
+
+    private static long count(Map<String, Long> listed, String pattern) {
+        return listed.entrySet().stream()
+                .filter(line -> line.getKey().matches(pattern))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+}
