@@ -44,7 +44,7 @@ record Force(Nodes nodes, Consumer<String> coverage) {
             aborted = true;
         }
         String stop = nodes.await();
-        if (aborted && stop != null) {
+        if (aborted && stop != null && nodes.acceptsMerge()) {
             return run(node, acceptsLoss, true);
         }
         if (stop == null) {

@@ -48,10 +48,12 @@ final class Nodes implements AutoCloseable {
     private final Map<String, Build.Replica> replicas = new TreeMap<>();
     private final Map<String, CompletableFuture<CommandResult>> unanswered = new TreeMap<>();
     private Build starting;
+    private Build previous;
     private int calls;
 
     Nodes(long seed, int count, Map<String, String> keys, Build first) {
         starting = first;
+        previous = first;
         losesPower = seed % 3 == 0;
         sim = SimNodes.builder(seed)
                 .nodes(count)
@@ -83,6 +85,7 @@ final class Nodes implements AutoCloseable {
     /** Stops a node in order if it runs, and starts a build on it. */
     void start(String node, Build build) {
         note(node + " starts " + build);
+        previous = build.edition().equals(starting.edition()) ? previous : starting;
         starting = build;
         sim.restart(node);
     }
@@ -123,7 +126,7 @@ final class Nodes implements AutoCloseable {
                 return null;
             }
             stopped = STOPPED.matcher(reasons.toString()).find() ? stopped.plus(STEP) : Duration.ZERO;
-            if (stopped.equals(PATIENCE) && reasons.toString().contains(MERGED_NOTES)) {
+            if (stopped.equals(PATIENCE) && reasons.toString().contains(MERGED_NOTES) && acceptsMerge()) {
                 note("the operator accepts the merge: " + reasons);
                 sim.node("n1").administration().acceptLoss(DEFAULT_GROUP, TIMEOUT);
                 stopped = Duration.ZERO;
@@ -133,6 +136,11 @@ final class Nodes implements AutoCloseable {
             }
         }
         return fail("neither ready nor stopped: " + reasons);
+    }
+
+    /** A consent covers every loss by a release, so the operator gives none to a build that also lacks a field. */
+    boolean acceptsMerge() {
+        return !starting.edition().mayLoseDataOf(previous.edition());
     }
 
     /** Begins a call with the argument that the node's own build makes. */
