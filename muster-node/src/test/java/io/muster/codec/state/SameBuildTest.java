@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
-import io.muster.StoredAsJson;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -55,7 +54,7 @@ class SameBuildTest {
         return bean.value;
     }
 
-    private static void assertUnsavable(String type, Runnable save) {
+    static void assertUnsavable(String type, Runnable save) {
         String message = assertThrows(NotEncodableException.class, save::run).getMessage();
         assertTrue(message.contains("Holder.value") && message.contains(type + " that cannot be read back"), message);
     }
@@ -238,26 +237,5 @@ class SameBuildTest {
         assertEquals(Set.of(key), codec.decodeStored(codec.encodeStored(two)).all());
         // Released versions have stored both entries.
         assertEquals(Set.of(key), codec.decodeStored(codec.encode(twice)).all());
-    }
-
-    public interface Named {
-        String getName();
-    }
-
-    public static class Ann implements Named {
-        @Override
-        public String getName() {
-            return "ann";
-        }
-    }
-
-    static class Account {
-        @StoredAsJson
-        Named user = new Ann();
-    }
-
-    @Test
-    void jsonThatItsLibraryCannotReadIsNotSaved() {
-        assertUnsavable("Named", () -> save(new Holder<Account>() {}, new Account()));
     }
 }
