@@ -15,6 +15,13 @@ import java.util.function.Consumer;
  * or as unchecked after a power loss.
  */
 record Force(Nodes nodes, Consumer<String> coverage) {
+    /** The names of the facts that go with a listed field, or that a listed switch has created. */
+    private static final Map<String, String> FACTS = Map.of(
+            "Payment.channel", "via",
+            "Guest.token", "token",
+            "Member.active", "active",
+            "the switch.*", "refund|token|active");
+
     /** Returns why the deployment is still stopped, or null. */
     String run(String node, boolean acceptsLoss) {
         return run(node, acceptsLoss, false);
@@ -49,9 +56,11 @@ record Force(Nodes nodes, Consumer<String> coverage) {
         }
         if (stop == null) {
             String facts = nodes.read(node);
-            if (count(listed, "dropped: the switch.*") > 0) {
-                nodes.receipts.onDroppedSwitch();
-            }
+            FACTS.forEach((loss, names) -> {
+                if (count(listed, "dropped: " + loss) > 0) {
+                    nodes.receipts.onDropped(names);
+                }
+            });
             String kinds = nodes.losesPower ? "(dropped|changed|unchecked)" : "(dropped|changed)";
             nodes.receipts.onForce(facts, method -> count(listed, kinds + ": Desk\\." + method + "\\(.*"));
             coverage.accept(loses ? "force with a loss" : "force without a loss");

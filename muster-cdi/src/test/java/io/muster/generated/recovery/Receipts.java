@@ -57,9 +57,9 @@ final class Receipts {
         });
     }
 
-    /** Takes back the values that a switch creates, because the operator has accepted the loss of that switch. */
-    void onDroppedSwitch() {
-        told.values().forEach(facts -> facts.removeIf(fact -> fact.matches("(refund|token|active)=.*")));
+    /** Takes back the facts whose names match a pattern, because the operator has accepted their listed loss. */
+    void onDropped(String names) {
+        told.values().forEach(facts -> facts.removeIf(fact -> fact.matches("(" + names + ")=.*")));
     }
 
     private Map<String, String> contradictions(String facts) {
