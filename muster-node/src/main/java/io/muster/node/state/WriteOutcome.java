@@ -40,7 +40,7 @@ public final class WriteOutcome {
         if (result.kind() != Applied.Kind.RESULT) {
             return bind(SKIPPED, entry);
         }
-        boolean threw = !Envelope.isBulk(entry.payload()) && code.isFailure(result.result());
+        boolean threw = code.isFailure(result.result()) && !Envelope.isBulk(entry.payload());
         return bind(((int) state.resultHash() << 2) | (threw ? THREW : RETURNED), entry);
     }
 
