@@ -90,6 +90,9 @@
     <slf4j-nop.version>2.0.20</slf4j-nop.version>
     <jqwik.version>1.9.3</jqwik.version>
     <guava.version>33.8.0-jre</guava.version>
+    <commons-lang.version>3.21.0</commons-lang.version>
+    <validation-api.version>3.0.2</validation-api.version>
+    <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
     <helidon-scheduling.version>4.1.6</helidon-scheduling.version>
     <jazzer.version>0.30.0</jazzer.version>
     <weld.version>5.1.2.Final</weld.version>

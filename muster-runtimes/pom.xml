@@ -42,7 +42,6 @@
     <dev-maven.version>3.9.11</dev-maven.version>
     <persistence-api.version>3.1.0</persistence-api.version>
     <ejb-api.version>4.0.1</ejb-api.version>
-    <fault-tolerance-api.version>4.0.2</fault-tolerance-api.version>
     <war-plugin.version>3.5.1</war-plugin.version>
   </properties>
 </project>

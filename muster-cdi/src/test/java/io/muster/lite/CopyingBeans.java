@@ -244,7 +244,7 @@ final class CopyingBeans {
             shelf.later(1).toCompletableFuture().join().lend();
         }
 
-        public String quietRanks() {
+        public String warningRanks() {
             List<Book> books = shelf.list();
             books.forEach(book -> book.loans = book.title.length());
             books.sort(Comparator.comparingInt(book -> book.loans));
@@ -257,29 +257,29 @@ final class CopyingBeans {
             return book.loans;
         }
 
-        public Book quietMasks() {
+        public Book warningMasks() {
             Book book = shelf.get(1);
             book.title = "";
             return book;
         }
 
-        public int quietUsesMasked() {
-            return quietMasks().loans;
+        public int warningUsesMasked() {
+            return warningMasks().loans;
         }
 
-        public Response quietAnswers() {
+        public Response warningAnswers() {
             Book book = shelf.get(1);
             book.lend();
             return Response.ok(book).build();
         }
 
-        public Map<String, Book> quietWraps() {
+        public Map<String, Book> warningWraps() {
             Book book = shelf.get(1);
             book.lend();
             return Map.of("book", book);
         }
 
-        public String quietSorts() {
+        public String warningSorts() {
             List<String> readers = shelf.get(1).readers();
             Collections.sort(readers);
             return readers.getFirst();

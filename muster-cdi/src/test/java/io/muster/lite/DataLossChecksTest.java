@@ -1,14 +1,18 @@
 package io.muster.lite;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static io.muster.lite.DeploymentMessages.assertEntry;
+import static io.muster.lite.DeploymentMessages.assertNamesHold;
+import static io.muster.lite.DeploymentMessages.deploy;
+import static io.muster.lite.DeploymentMessages.deployBoth;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.Replayable;
 import io.muster.cdi.Container;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
-import io.muster.cdi.Warnings;
 import io.muster.cdi.Workflow;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
@@ -16,29 +20,16 @@ import io.muster.testing.Sim;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Method;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jboss.weld.lite.extension.translator.LiteExtensionTranslator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the deployment says of code that loses or forks data. Both front ends must say the same. */
 @Tag("slow")
 class DataLossChecksTest {
-    private static final Pattern METHOD = Pattern.compile("\\w+\\.(\\w+)\\([\\w,]*\\)");
 
     /** Has a mistake for each stage of the checks. */
     @ApplicationScoped
@@ -207,76 +198,6 @@ class DataLossChecksTest {
                     .forEach(node -> assertEquals(
                             tags, sim.bean(node, ForkingBeans.Remedied.class).quietTags()));
         }
-    }
-
-    /** Asserts that an entry has a text, and names the source line that has {@code code}. */
-    private static void assertEntry(List<String> found, String start, String text, String code) throws IOException {
-        String entry = found.stream()
-                .filter(line -> line.contains(start))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(start + " is not in " + found));
-        Matcher place = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)").matcher(entry);
-        assertTrue(entry.contains(text) && place.find(), entry);
-        String line = Files.readAllLines(Path.of("src/test/java/io/muster/lite", place.group(1)))
-                .get(Integer.parseInt(place.group(2)) - 1);
-        assertTrue(line.contains(code), entry + " names " + line);
-    }
-
-    /** Asserts that exactly the methods whose names begin with "error" or "warning" are reported, and as that. */
-    private static List<String> assertNamesHold(Class<?>... classes) {
-        List<String> found = deployBoth(classes);
-        Set<String> missing = Stream.of(classes)
-                .flatMap(type -> Stream.of(type.getMethods()))
-                .map(Method::getName)
-                .filter(name -> name.matches("(error|warning).*"))
-                .collect(Collectors.toCollection(TreeSet::new));
-        List<String> wrong = new ArrayList<>();
-        for (String entry : found) {
-            List<String> names = METHOD.matcher(entry.replaceFirst(": .*?(The same cause|$)", " "))
-                    .results()
-                    .map(name -> name.group(1))
-                    .toList();
-            names.forEach(missing::remove);
-            if (names.isEmpty() || !names.stream().allMatch(name -> name.startsWith(entry.split(" ", 2)[0]))) {
-                wrong.add(entry);
-            }
-        }
-        assertTrue(
-                missing.isEmpty() && wrong.isEmpty(),
-                () -> "missing: " + missing + ", wrong: " + String.join("\n", wrong));
-        return found;
-    }
-
-    private static List<String> deployBoth(Class<?>... classes) {
-        List<String> found = deploy(() -> Container.of(classes));
-        Class<LiteExtension.Unskipped> extension = LiteExtension.Unskipped.class;
-        assertEquals(
-                found,
-                deploy(() -> Container.with(
-                        Map.of(),
-                        weld -> weld.extensions(
-                                new LiteExtensionTranslator(List.of(extension), extension.getClassLoader())),
-                        classes)));
-        return found;
-    }
-
-    private static List<String> deploy(Supplier<Container> start) {
-        Set<String> found = new TreeSet<>();
-        try (Warnings warnings = new Warnings()) {
-            try {
-                start.get().close();
-            } catch (RuntimeException e) {
-                e.toString()
-                        .lines()
-                        .filter(line -> line.startsWith("  MUSTER-"))
-                        .forEach(line -> found.add("error " + line.strip()));
-                if (found.isEmpty()) {
-                    throw e;
-                }
-            }
-            warnings.with("MUSTER-1").forEach(line -> found.add("warning " + line));
-        }
-        return List.copyOf(found);
     }
 
     @ApplicationScoped

@@ -13,6 +13,11 @@ public final class DeploymentWarnings {
     public static final String THROW_AFTER_CHANGE = "MUSTER-1133";
     public static final String WRITE_AT_START = "MUSTER-1136";
     public static final String VALUE_NOT_STORABLE = "MUSTER-1137";
+    public static final String UNKNOWN_CALL = "MUSTER-1138";
+    public static final String INTERCEPTOR_IN_WRITE = "MUSTER-1142";
+    public static final String RETRIED_WRITE = "MUSTER-1143";
+    public static final String CACHED_READ = "MUSTER-1144";
+    public static final String LIVENESS_NEEDS_QUORUM = "MUSTER-1145";
     public static final String EXCEPTION_NOT_WHOLE = "MUSTER-1204";
     public static final String RECORD_READS_CLOCK = "MUSTER-1209";
     public static final String NOT_ANALYZED = "MUSTER-1415";

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.cdi.Container;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.LocalValueCheck;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import jakarta.enterprise.inject.spi.BeanManager;
@@ -36,7 +37,7 @@ class FlowCheckTest {
 
     @Test
     void readThatChangesWhatAStateFieldHoldsIsAnError() {
-        List<String> found = problems(FlowBeans.ChangingReads.class, "warn");
+        List<String> found = problems(FlowBeans.ChangingReads.class, "error");
         assertOnePerMethod("error MUSTER-1120", FlowBeans.ChangingReads.class, found);
         assertHas(found, "changes the contents of Shop.names by List.add in ChangingReads.helper -> Shop.fill,");
     }
@@ -55,6 +56,23 @@ class FlowCheckTest {
                 "uses UUID.randomUUID() in Diverging.deep -> Ids.next -> Ids.random, which can differ between"
                         + " replicas and affects the state field Shop.names. Write Replayable.randomUUID() instead.");
         assertHas(found, "affects the result. Write Replayable.now() instead");
+    }
+
+    @Test
+    void whatMayBeTheSameOnAllNodesIsAWarningUnlessStrict() {
+        Class<?> bean = NondeterministicBeans.Settings.class;
+        assertOnePerMethod("warning MUSTER-1122", bean, problems(bean, "error"));
+        assertOnePerMethod("error MUSTER-1122", bean, problems(bean, "strict"));
+    }
+
+    @Test
+    void fieldsOfOneNodeAreReported() {
+        assertEquals(
+                List.of(
+                        "error MUSTER-1128 Fields.staticCounter",
+                        "error MUSTER-1128 Fields.staticGenerator",
+                        "warning MUSTER-1128 Fields.configured"),
+                places(problems(NondeterministicBeans.Fields.class, "error")));
     }
 
     @Test
@@ -119,10 +137,13 @@ class FlowCheckTest {
                 .build();
         BeanManager manager = container.get(BeanManager.class);
         Problems problems = new Problems();
-        new DeploymentReader(manager, config, problems).read(List.of(manager.createAnnotatedType(bean)), List.of());
+        DeploymentReader reader = new DeploymentReader(manager, config, problems);
+        reader.read(List.of(manager.createAnnotatedType(bean)), List.of());
+        LocalValueCheck.check(reader.model(), manager, problems);
         List<String> found = new ArrayList<>();
         problems.warnings().forEach(line -> found.add("warning " + line));
         problems.rejection().ifPresent(rejection -> rejection.problems().forEach(line -> found.add("error " + line)));
+        problems.hazards().forEach(line -> found.add("error " + line));
         return found;
     }
 }

@@ -18,18 +18,19 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class LocalValueCheckTest {
     private static final Map<String, String> RELEASES = Map.of("muster.release", "auto");
+    private static final Map<String, String> STRICT = Map.of("muster.checks.determinism", "strict");
 
     @Test
     void whatCertainlyDiffersBetweenNodesIsRefused() {
         List<String> certain = new ArrayList<>(divergingWrites());
         certain.removeIf(name -> name.matches(".*([pP]roperty.*|postConstruct|changedByOthers)"));
-        assertEquals(certain, places(refusal(Map.of(), LocalValueBeans.Diverging.class), "MUSTER-1128 "));
+        assertEquals(certain, places(refusal(Map.of(), LocalValueBeans.Diverging.class), "MUSTER-112[18] "));
     }
 
     @Test
     void aWriteThatDependsOnItsNodeIsReported() {
         List<String> found = deploy(Map.of("muster.checks.determinism", "warn"), LocalValueBeans.Diverging.class);
-        assertEquals(divergingWrites(), places(found, "MUSTER-1128 "), () -> String.join("\n", found));
+        assertEquals(divergingWrites(), places(found, "MUSTER-112[28] "), () -> String.join("\n", found));
         assertHas(found, "uses the @ConfigProperty Settings.bonus in Diverging.property -> Settings.bonus, which");
         assertHas(
                 found,
@@ -39,12 +40,12 @@ class LocalValueCheckTest {
     }
 
     @Test
-    void underReleasesItIsRefusedUnlessTheKeyLowersErrors() {
-        List<String> refused = refusal(RELEASES, LocalValueBeans.Diverging.class);
-        assertEquals(divergingWrites(), places(refused, "MUSTER-1128 "));
+    void underStrictItIsRefusedUnlessTheKeyLowersErrors() {
+        List<String> refused = refusal(STRICT, LocalValueBeans.Diverging.class);
+        assertEquals(divergingWrites(), places(refused, "MUSTER-112[18] "));
         List<String> warned = deploy(
                 Map.of("muster.release", "auto", "muster.checks.determinism", "warn"), LocalValueBeans.Diverging.class);
-        assertEquals(divergingWrites(), places(warned, "MUSTER-1128 "));
+        assertEquals(divergingWrites(), places(warned, "MUSTER-112[28] "));
     }
 
     @Test
@@ -62,22 +63,22 @@ class LocalValueCheckTest {
     }
 
     @Test
-    void aPropertyFromTheConstructorIsAnErrorAsOneInAFieldIs() {
+    void aPropertyFromTheConstructorIsReportedAsOneInAFieldIs() {
         assertHas(
-                refusal(Map.of(), LocalValueBeans.Limited.class),
-                "MUSTER-1121 Limited.use(): uses the @ConfigProperty limit of Limited through Limited.limit");
+                refusal(STRICT, LocalValueBeans.Limited.class),
+                "MUSTER-1128 Limited.use(): uses the @ConfigProperty limit of Limited through Limited.limit");
     }
 
     @Test
     void aRefusedDeploymentAlsoReportsTheseProblems() {
         List<String> refused = refusal(RELEASES, LocalValueBeans.Dated.class, LocalValueBeans.Dice.class);
         assertHas(refused, "MUSTER-1121 Dice.roll()");
-        assertHas(refused, "MUSTER-1128 Dated.fromNow()");
+        assertHas(refused, "MUSTER-1121 Dated.fromNow()");
     }
 
     @Test
     void aCalendarIsReportedUnlessItsTimeIsSet() {
-        assertEquals(List.of("Dated.fromNow"), places(refusal(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1128 "));
+        assertEquals(List.of("Dated.fromNow"), places(refusal(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1121 "));
     }
 
     @Test
@@ -106,7 +107,7 @@ class LocalValueCheckTest {
 
     private static List<String> places(List<String> found, String code) {
         return found.stream()
-                .map(line -> line.substring(0, line.indexOf('(')).replace(code, ""))
+                .map(line -> line.substring(0, line.indexOf('(')).replaceFirst(code, ""))
                 .sorted()
                 .toList();
     }

@@ -32,12 +32,6 @@ final class NondeterministicBeans {
 
     @Replicated
     public static class Diverging extends Shop {
-        private static final Random RANDOM = new Random(1);
-        private static int sequence;
-
-        @Inject
-        @ConfigProperty(name = "limit")
-        int limit;
 
         @Write
         public void deep() {
@@ -118,25 +112,19 @@ final class NondeterministicBeans {
         }
 
         @Write
-        public void configured() {
-            total = limit;
-        }
-
-        @Write
         public void shuffle() {
             Collections.shuffle(names);
         }
 
         @Write
-        public void staticGenerator() {
-            slots[RANDOM.nextInt(4)] = 1;
+        @DeterminismReviewed(" ")
+        public long blankReview() {
+            return System.nanoTime();
         }
+    }
 
-        @Write
-        public int staticCounter() {
-            return ++sequence;
-        }
-
+    @Replicated
+    public static class Settings extends Shop {
         @Write
         public void environment() {
             names.add(System.getenv("HOME"));
@@ -156,11 +144,30 @@ final class NondeterministicBeans {
         public double intrinsic(double x) {
             return Math.sin(x);
         }
+    }
+
+    @Replicated
+    public static class Fields extends Shop {
+        private static final Random RANDOM = new Random(1);
+        private static int sequence;
+
+        @Inject
+        @ConfigProperty(name = "limit")
+        int limit;
 
         @Write
-        @DeterminismReviewed(" ")
-        public long blankReview() {
-            return System.nanoTime();
+        public void configured() {
+            total = limit;
+        }
+
+        @Write
+        public void staticGenerator() {
+            slots[RANDOM.nextInt(4)] = 1;
+        }
+
+        @Write
+        public int staticCounter() {
+            return ++sequence;
         }
     }
 

@@ -3,11 +3,13 @@ package io.muster.cdi.extension;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.DeploymentRejectedException;
 import io.muster.cdi.Container;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DeploymentReader;
+import io.muster.cdi.extension.validation.LocalValueCheck;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -152,7 +154,7 @@ class ProblemCatalogueTest {
                 c("MUSTER-1205 RawList.put: parameter list: List", StateMistakes.RawList.class),
                 c("MUSTER-1205 ObjectMap.map: Map<Long, Object>", StateMistakes.ObjectMap.class),
                 c("MUSTER-1206 HoldsAccount.accounts: List<Account>", StateMistakes.HoldsAccount.class),
-                c("MUSTER-1601 Fires.put(): calls Event.fire", HookMistakes.Fires.class),
+                c("MUSTER-1601 Fires.put(): uses Event.fire()", HookMistakes.Fires.class),
                 c("MUSTER-1602 OddHook.flush(long): is an @ApplyBatch with the wrong", HookMistakes.OddHook.class),
                 c("MUSTER-1602 OpenHook.flush(): is an @ApplyBatch that is public", HookMistakes.OpenHook.class),
                 c("MUSTER-1602 TwoHooks.flush(", HookMistakes.TwoHooks.class),
@@ -357,9 +359,12 @@ class ProblemCatalogueTest {
             }
         }
         Problems problems = new Problems();
-        new DeploymentReader(manager, config, problems).read(replicated, bystanders);
+        DeploymentReader reader = new DeploymentReader(manager, config, problems);
+        reader.read(replicated, bystanders);
+        LocalValueCheck.check(reader.model(), manager, problems);
         List<String> found = new ArrayList<>(problems.warnings());
-        problems.rejection().ifPresent(rejection -> found.addAll(rejection.problems()));
+        found.addAll(
+                problems.rejection().map(DeploymentRejectedException::problems).orElseGet(problems::hazards));
         return found;
     }
 

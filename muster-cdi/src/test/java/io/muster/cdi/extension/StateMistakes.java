@@ -36,7 +36,7 @@ final class StateMistakes {
     public static class ThreadResult {
         @Write
         public Thread start() {
-            return new Thread();
+            throw new UnsupportedOperationException();
         }
     }
 

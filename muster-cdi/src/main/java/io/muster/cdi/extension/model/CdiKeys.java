@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.model;
 
+import io.muster.MusterConfig;
 import io.muster.config.KeyDeclarations;
 import io.muster.config.ModuleKeys;
 import io.muster.spi.ConfigKey;
@@ -10,10 +11,11 @@ import java.util.Optional;
 public final class CdiKeys implements ModuleKeys {
     private static final KeyDeclarations KEYS = new KeyDeclarations();
 
-    public static final ConfigKey<String> CHECKS_DETERMINISM = KEYS.choice("muster.checks.determinism", "error", "warn")
+    public static final ConfigKey<String> CHECKS_DETERMINISM = KEYS.choice(
+                    "muster.checks.determinism", "error", "warn", "strict")
             .byDefault("error")
-            .describe("Effect of a `@Write` whose state or result is not deterministic: `error` fails deployment,"
-                    + " `warn` logs it.");
+            .describe("Effect of the checks of beans: with `error`, a certain mistake fails the deployment; `warn`"
+                    + " only logs it; with `strict`, each unacknowledged warning fails the deployment too.");
 
     public static final ConfigKey<Optional<String>> NODE_LOCAL = KEYS.text("muster.node.local")
             .optional()
@@ -32,6 +34,11 @@ public final class CdiKeys implements ModuleKeys {
     public static final ConfigKey<Optional<String>> SQL_DATA_SOURCE = KEYS.text("muster.sql.data-source")
             .optional("the runtime's default")
             .describe("Bean name or JNDI name of the `DataSource` for the outbox and for methods with `sql = true`.");
+
+    /** Returns whether warnings about the application's code count as errors. */
+    public static boolean isStrict(MusterConfig config) {
+        return config.get(CHECKS_DETERMINISM).equals("strict");
+    }
 
     @Override
     public List<ConfigKey<?>> keys() {

@@ -55,6 +55,11 @@ public final class Places {
                 && found.stream().allMatch(each -> isReviewed(each.type()) || isReviewed(each.element()));
     }
 
+    /** Returns whether a name means a class of the application, or a member of one. */
+    boolean isKnown(String where) {
+        return !find(where).isEmpty();
+    }
+
     /** Returns the place of a name, or an empty string if it means no known class. */
     String locate(String where) {
         List<Declaration> found = find(where);

@@ -36,6 +36,16 @@ public final class Problems {
 
     private final TreeSet<DeploymentProblem> found = new TreeSet<>();
     private final Places places = new Places();
+    private boolean strict;
+
+    /** Lets each problem in the application's classes stop the deployment, unless it is acknowledged. */
+    public void failOnWarnings() {
+        strict = true;
+        List<DeploymentProblem> earlier = List.copyOf(found);
+        found.clear();
+        earlier.forEach(
+                each -> report(each.severity(), each.code(), each.where(), each.what(), each.place(), each.cause()));
+    }
 
     /** Returns the classes of the application. Add a class before its problems, so that they get their lines. */
     public Places places() {
@@ -57,6 +67,11 @@ public final class Problems {
         report(Severity.WARNING, code, where, what, "", cause(code, where, what));
     }
 
+    /** Reports a problem at the place of {@code where}. */
+    public void report(Severity severity, String code, String where, String what) {
+        report(severity, code, where, what, "", cause(code, where, what));
+    }
+
     /** Returns the cause of a problem. For a type, that is the end of its path and the reason, without the advice. */
     private static String cause(String code, String where, String what) {
         int last = where.lastIndexOf(": ");
@@ -73,8 +88,16 @@ public final class Problems {
      */
     public void report(Severity severity, String code, String where, String what, String place, String cause) {
         if (severity == Severity.ERROR || !places.isAcknowledged(where)) {
+            // A warning about a property or about the role of this node is no mistake in the code.
+            boolean fails =
+                    strict && places.isKnown(where) && !code.equals(DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT);
             found.add(new DeploymentProblem(
-                    code, severity, where, what, place.isEmpty() ? places.locate(where) : place, cause));
+                    code,
+                    fails ? Severity.ERROR : severity,
+                    where,
+                    what,
+                    place.isEmpty() ? places.locate(where) : place,
+                    cause));
         }
     }
 
@@ -86,6 +109,13 @@ public final class Problems {
         for (MusterConfig.Problem problem : reading.warnings()) {
             warning(problem.code(), problem.key(), problem.text());
         }
+    }
+
+    /** Returns whether a member has a problem with a code. */
+    public boolean has(String code, String where) {
+        return found.stream()
+                .anyMatch(problem ->
+                        problem.code().equals(code) && problem.where().equals(where));
     }
 
     public List<String> warnings() {

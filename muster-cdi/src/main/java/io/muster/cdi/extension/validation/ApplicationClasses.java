@@ -4,6 +4,7 @@ import io.muster.Replayable;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.OwnTypes;
 import io.muster.cdi.extension.model.Places;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The classes whose code {@link DataFlow} interprets for one bean, and the methods that calls run in them.
  *
- * @param thorough whether they include the other packages in the bean's jar or directory
+ * @param libraries whether they include the classes of libraries that the {@link CallTable} does not list
  */
-record ApplicationClasses(Class<?> bean, CodeWalk files, boolean thorough) {
+record ApplicationClasses(Class<?> bean, CodeWalk files, boolean libraries) {
     /**
      * Returns the subclasses that a stored or passed object of this type may have. For a class that is not abstract,
      * it searches only those that are nested beside it and those that the bean names.
@@ -105,8 +106,8 @@ record ApplicationClasses(Class<?> bean, CodeWalk files, boolean thorough) {
         if (type.isAssignableFrom(bean)) {
             return true;
         }
-        if (!thorough) {
-            return root(type).equals(root(bean));
+        if (libraries) {
+            return !Classes.isOfJdk(type) && !Classes.isOfMuster(type) && files.verdict(type, "") == Kind.UNKNOWN;
         }
         return Classes.sameApplication(type, bean)
                 || (root(type).equals(root(bean)) && !root(type).equals(root(Classes.class)));

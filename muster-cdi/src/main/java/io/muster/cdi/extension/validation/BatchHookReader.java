@@ -9,6 +9,7 @@ import io.muster.cdi.Write;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanMethod.Invoker;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
@@ -27,7 +28,7 @@ final class BatchHookReader {
 
     /** Returns the hook of a class, or null if it has no valid one. */
     static @Nullable BatchHook read(
-            Class<?> type, MethodTable table, CodeCheck code, FlowCheck flow, Problems problems) {
+            Class<?> type, MethodTable table, CodeCheck code, StateReader state, Problems problems) {
         List<Method> methods = SnapshotMethodReader.annotated(type, table, ApplyBatch.class);
         if (methods.isEmpty()) {
             return null;
@@ -37,7 +38,7 @@ final class BatchHookReader {
                 ? ", and so is " + table.where(methods.get(1)) + ". Annotate only one, and let it call the other"
                 : fault(method, table);
         if (fault == null) {
-            checkChanges(method, table, code, flow, problems);
+            checkChanges(method, table, code, state, problems);
             try {
                 return new BatchHook(table.where(method), Invoker.of(method), method.getParameterCount() > 0);
             } catch (IllegalAccessException | InaccessibleObjectException e) {
@@ -63,11 +64,12 @@ final class BatchHookReader {
     }
 
     private static void checkChanges(
-            Method method, MethodTable table, CodeCheck code, FlowCheck flow, Problems problems) {
+            Method method, MethodTable table, CodeCheck code, StateReader state, Problems problems) {
         Set<String> changes = new LinkedHashSet<>(code.changes(method));
-        changes.addAll(flow.changes(method));
+        changes.addAll(state.changes(method, table.where(method)));
         for (String change : changes) {
-            problems.error(
+            problems.report(
+                    Severity.HAZARD,
                     DeploymentErrors.APPLY_BATCH_WRITES,
                     table.where(method),
                     "is an @ApplyBatch and " + change

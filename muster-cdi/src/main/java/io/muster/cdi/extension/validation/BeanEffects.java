@@ -110,7 +110,7 @@ final class BeanEffects {
 
     /** Returns the method that a bridge calls, or the given method if it is no bridge. */
     private String bridged(Class<?> bean, String method) {
-        Class<?> owner = new ApplicationClasses(bean, code, true).declaring(bean, method);
+        Class<?> owner = new ApplicationClasses(bean, code, false).declaring(bean, method);
         try {
             return owner != null
                             && ApplicationClasses.executable(owner, method) instanceof Method bridge

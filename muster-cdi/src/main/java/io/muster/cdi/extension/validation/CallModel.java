@@ -10,18 +10,17 @@ import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import jakarta.inject.Provider;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Calendar;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The effect of calls in the data-flow analysis. It finds the code that a call runs, or the input that it reads. */
 final class CallModel {
@@ -31,20 +30,19 @@ final class CallModel {
     private final Heap heap;
     private final ApplicationClasses application;
     private final JdkModel jdk;
-    private final @Nullable LocalFields local;
-    private final boolean entersWrites;
-    private final Map<ClassFile.Use, Optional<Kind>> kinds = new HashMap<>();
+    private final LocalFields local;
+    private final CallVerdicts verdicts;
     private boolean reseeds;
     private boolean setsCalendar;
     private int depth;
 
-    CallModel(DataFlow flow, @Nullable LocalFields local, boolean entersWrites) {
+    CallModel(DataFlow flow, LocalFields local) {
         this.flow = flow;
         this.heap = flow.heap();
         this.application = flow.application();
         this.jdk = new JdkModel(flow, heap);
         this.local = local;
-        this.entersWrites = entersWrites;
+        this.verdicts = new CallVerdicts(flow, local);
     }
 
     /** Returns whether an input is a generator in a field, and the analyzed code sets the seed of a generator. */
@@ -90,7 +88,7 @@ final class CallModel {
         flow.countStep();
         Class<?> owner = context.load(use.owner());
         if (owner == null) {
-            return context.allocate();
+            return context.allocate().dependingOn(verdicts.ofMissing(context, use));
         }
         if (++depth > DEPTH_MAX) {
             throw new IOException("its calls are nested more than " + DEPTH_MAX + " deep");
@@ -98,25 +96,13 @@ final class CallModel {
         reseeds |= use.name().equals("setSeed");
         setsCalendar |=
                 Calendar.class.isAssignableFrom(owner) && use.method().matches("setTime(InMillis)?\\(.*|clear\\(\\)V");
-        Kind kind = kinds.computeIfAbsent(use, this::kind)
-                .or(() -> furtherKind(context, owner, use, arguments))
-                .orElse(null);
+        Optional<Value> listed = verdicts.ofListed(context, owner, use, arguments);
         Value returned;
-        if (kind != null) {
-            String what = use.name().equals("<init>")
-                    ? "new " + owner.getSimpleName()
-                    : owner.getSimpleName() + "." + use.name();
-            returned = jdk.call(
-                    context,
-                    owner,
-                    use,
-                    arguments,
-                    flow.source(context, kind, what + "()", Replacements.remedy(kind, owner, use)));
-        } else if (flow.isThorough() && flow.isInitializing() && ApplicationClasses.isReplayable(owner)) {
+        if (listed.isPresent()) {
+            returned = jdk.call(context, owner, use, arguments, listed.get());
+        } else if (flow.isInitializing() && ApplicationClasses.isReplayable(owner)) {
             returned = Value.of(new HeapObject.Shared(owner, false));
-        } else if (local != null
-                && Provider.class.isAssignableFrom(owner)
-                && use.name().matches("get|select")) {
+        } else if (Provider.class.isAssignableFrom(owner) && use.name().matches("get|select")) {
             // An injected Instance or Provider is modeled as the beans that it finds.
             returned = arguments.getFirst();
         } else if (use.isVirtual()) {
@@ -129,48 +115,14 @@ final class CallModel {
         return returned;
     }
 
-    /**
-     * Returns the kind of non-determinism that a call introduces. Versions with only the basic analysis accepted
-     * calendars, so they count only in {@code LocalValueCheck}, which can report them as warnings.
-     */
-    private Optional<Kind> kind(ClassFile.Use use) {
-        return local != null && Nondeterminism.createsCalendar(use)
-                ? Optional.of(Kind.CALENDAR)
-                : Optional.ofNullable(Nondeterminism.of(use));
-    }
-
-    /** Returns the kind of an input that only a thorough analysis knows. */
-    private Optional<Kind> furtherKind(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments) {
-        if (!flow.isThorough() || flow.isCaller()) {
-            return Optional.empty();
-        }
-        if (owner.isEnum() && use.method().equals("hashCode()I")) {
-            return Optional.of(Kind.IDENTITY);
-        }
-        if (flow.isInitializing() && drawsFromReplayable(owner, use, arguments)) {
-            return Optional.of(Kind.RANDOM);
-        }
-        return Nondeterminism.usesDefaults(use, flow.sites().around(context.site()))
-                ? Optional.of(Kind.IMPLICIT_DEFAULTS)
-                : Optional.empty();
-    }
-
-    /** Returns whether a call takes a value from {@code Replayable}. Outside a write, each node gets its own. */
-    private static boolean drawsFromReplayable(Class<?> owner, ClassFile.Use use, List<Value> arguments) {
-        boolean uses = ApplicationClasses.isReplayable(owner)
-                || (JdkModel.isJdk(owner) && arguments.stream().anyMatch(FieldModel::isReplayable));
-        return uses && use.name().matches("now|randomUUID|instant|millis|next.+|ints|longs|doubles|shuffle");
-    }
-
     /** Returns the classes that an object may have if the analyzed code did not create it. */
     private Set<Class<?>> candidates(Context context, Class<?> owner, Value receiver) throws IOException {
-        Class<?> declared = flow.isThorough() ? context.typeOf(receiver) : null;
+        Class<?> declared = context.typeOf(receiver);
         Class<?> type = declared != null && owner.isAssignableFrom(declared) && application.contains(declared)
                 ? declared
                 : owner;
         Set<Class<?>> all = new LinkedHashSet<>(application.variants(type));
-        if (local != null
-                && flow.isThorough()
+        if (!application.libraries()
                 && (receiver.has(HeapObject.State.class) || receiver.has(HeapObject.Given.class))) {
             List<Class<?>> subclasses = local.subclasses(type);
             if (!subclasses.isEmpty() && Modifier.isAbstract(type.getModifiers())) {
@@ -199,11 +151,20 @@ final class CallModel {
             } else if (type != null && application.contains(type) && owner.isAssignableFrom(type)) {
                 Value exact = Value.of(object).dependingOn(receiver);
                 returned = returned.or(invoke(context, type, use, withReceiver(exact, arguments)));
-            } else if (!(object instanceof HeapObject.Blank)) {
+            } else if (!(object instanceof HeapObject.Blank || object instanceof HeapObject.Scoped)) {
                 others = others.or(Value.of(object));
             }
         }
-        if (receiver.objects().isEmpty() || !others.objects().isEmpty()) {
+        // A field that holds a collection of known objects is modeled as both the collection and its elements.
+        boolean isElement = (receiver.has(HeapObject.Lambda.class) || receiver.has(HeapObject.Shared.class))
+                && !others.objects().isEmpty()
+                && others.objects().stream()
+                        .allMatch(object -> object instanceof HeapObject.Held(Field field)
+                                && !owner.isAssignableFrom(field.getType())
+                                && !local.changed().contains(field))
+                && (CallVerdicts.isOpen(owner) || (owner.isInterface() && application.contains(owner)));
+        if (receiver.without(HeapObject.Scoped.class).objects().isEmpty()
+                || (!others.objects().isEmpty() && !isElement)) {
             Set<Class<?>> entered = new HashSet<>();
             for (Class<?> type : candidates(context, owner, receiver)) {
                 if (entered.add(Objects.requireNonNullElse(application.declaring(type, use.method()), type))) {
@@ -224,23 +185,34 @@ final class CallModel {
     private Value invoke(Context context, Class<?> type, ClassFile.Use use, List<Value> arguments) throws IOException {
         Class<?> owner = application.declaring(type, use.method());
         if (owner == null) {
-            boolean distrusted = local != null && !local.trustsLibraries() && !JdkModel.isJdk(type) && !type.isEnum();
-            String what = type.getSimpleName() + "." + use.name() + "()";
-            return jdk.call(
-                    context,
-                    type,
-                    use,
-                    arguments,
-                    distrusted ? flow.source(context, Kind.LIBRARY, what, Kind.LIBRARY.remedy()) : Value.NONE);
+            Value known = verdicts.ofUnread(context, type, use, arguments);
+            Value modeled = jdk.call(context, type, use, arguments, known.onlySources());
+            return known.objects().isEmpty()
+                    ? modeled
+                    : known.or(modeled.without(HeapObject.Local.class)).dependingOn(heap.deepSources(List.of(modeled)));
         }
         CallChain caller = context.site().chain();
         AnnotatedElement callee = ApplicationClasses.executable(owner, use.method());
-        if (caller.contains(owner, use.method())
-                || (!entersWrites && callee != null && WriteAnnotations.isWrite(callee))) {
-            return flow.isThorough() ? heap.deepSources(arguments) : Value.NONE;
+        if (flow.role() == DataFlow.Role.READ && callee instanceof Method write && WriteAnnotations.isWrite(write)) {
+            if (!arguments.isEmpty() && arguments.getFirst().has(HeapObject.Bean.class)) {
+                flow.trace().calledWrites.add(write);
+            }
+            return heap.deepSources(arguments);
+        }
+        if (caller.contains(owner, use.method())) {
+            return heap.deepSources(arguments);
         }
         CallChain chain = caller.then(
                 context.site().index(), owner, use.method(), ApplicationClasses.isReviewed(owner, use.method()));
+        if (use.isVirtual()
+                && callee instanceof Method method
+                && (arguments.getFirst().has(HeapObject.Bean.class)
+                        || arguments.getFirst().objects().contains(new HeapObject.Shared(type, true)))) {
+            flow.trace()
+                    .beanCalls
+                    .add(new Trace.BeanCall(
+                            context.site(), chain, type, method, List.copyOf(arguments.subList(1, arguments.size()))));
+        }
         return flow.interpret(context, chain, use.method(), arguments);
     }
 }

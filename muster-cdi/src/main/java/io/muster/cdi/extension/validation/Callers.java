@@ -44,7 +44,7 @@ final class Callers {
                     && replicated.stream().noneMatch(type::isAssignableFrom)
                     && replicated.stream()
                             .anyMatch(bean ->
-                                    new ApplicationClasses(bean, code, true).contains(type) || injects(type, bean))) {
+                                    new ApplicationClasses(bean, code, false).contains(type) || injects(type, bean))) {
                 open.put(type, references(type, code));
             }
         }

@@ -9,7 +9,6 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
-import jakarta.enterprise.event.Event;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -63,10 +62,7 @@ final class CodeCheck {
         for (Method read : table.reads().values()) {
             CodeWalk.Reach reach = untilWrites(read);
             for (String what : changes(reach)) {
-                problems.error(
-                        DeploymentErrors.READ_WRITES,
-                        table.where(read),
-                        "is a read and " + what + ", which would change one replica only. " + table.makeWrite(read));
+                problems.error(DeploymentErrors.READ_WRITES, table.where(read), readWrites(table, read, what));
             }
             if (!reach.complete()) {
                 problems.warning(
@@ -75,6 +71,11 @@ final class CodeCheck {
                         "could not be analyzed completely; the remaining code is not checked for state changes");
             }
         }
+    }
+
+    /** Returns the text of problem 1105. */
+    static String readWrites(MethodTable table, Method read, String what) {
+        return "is a read and " + what + ", which would change one replica only. " + table.makeWrite(read);
     }
 
     /** Describes the assignments to state fields and the calls of writes that a method can make. */
@@ -100,21 +101,6 @@ final class CodeCheck {
             }
         }
         return wrong;
-    }
-
-    /**
-     * Warns of writes that fire CDI events. Such an event cannot simply be deferred: its observers may call writes,
-     * which are then part of the logged command.
-     */
-    void firedEvents() {
-        for (Method write : writesCalling(Event.class, "fire.*")) {
-            problems.warning(
-                    DeploymentWarnings.EVENT_IN_WRITE,
-                    table.where(write),
-                    "calls Event.fire or fireAsync in a write, so the event is fired on the applier and again at"
-                            + " every restart. Use ApplyContext.publish(event), which reaches the same observers"
-                            + " after the write");
-        }
     }
 
     /** Warns, on a client, of the writes that publish events. */

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.validation;
 import io.muster.MusterException;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -30,6 +31,7 @@ final class CodeWalk {
             List.of("java.", "javax.", "jdk.", "sun.", "jakarta.", "org.eclipse.microprofile.", "io.muster.codec.");
 
     private final Map<Class<?>, ClassFile> files = new HashMap<>();
+    private final Map<Place, Kind> verdicts = new HashMap<>();
 
     /**
      * A store, call or instantiation in reachable code.
@@ -56,6 +58,11 @@ final class CodeWalk {
     /** Returns whether a class belongs to the JDK or to a specification, whose code is not followed. */
     static boolean isForeign(String className) {
         return FOREIGN.stream().anyMatch(className::startsWith);
+    }
+
+    /** Returns the result of {@link CallTable#verdict}, which is costly. */
+    Kind verdict(Class<?> type, String method) {
+        return verdicts.computeIfAbsent(new Place(type, method), any -> CallTable.verdict(type.getName(), method));
     }
 
     /** The class file of a class. */

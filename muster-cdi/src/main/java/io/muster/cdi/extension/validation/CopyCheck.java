@@ -1,7 +1,6 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.bytecode.ClassFile;
-import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.Problems;
@@ -29,9 +28,6 @@ import java.util.stream.Stream;
  * would have stored (problem 1134), or uses an argument that a write has filled in (1131).
  */
 final class CopyCheck {
-    /** Matches the operations that add data. Callers also sort, filter and mask a result, only to present it. */
-    private static final Pattern ADDS = Pattern.compile("\\w+\\.(add|put|offer|push|merge|compute|\\w*ncrement).*");
-
     /** Matches the operations that a caller may use only for their result. */
     private static final Pattern TAKES =
             Pattern.compile("\\w+\\.(poll\\w*|pop|removeFirst|removeLast|computeIfAbsent)");
@@ -86,16 +82,18 @@ final class CopyCheck {
                     && given.origin().equals(call.site())
                     && call.effect().returnsState(given.path());
             if ((result || (sites.precedes(call.site(), change.site()) && isKept(call, object)))
-                    && !isHandedOn(call, change, object)) {
-                judge(change, object)
-                        .ifPresent(severity -> report(
-                                severity,
-                                DeploymentErrors.COPY_CHANGED,
-                                Sites.beside(change.site(), call.site()),
-                                "changes " + (result ? "the result of " : "an object that it has passed to ")
-                                        + call.effect().where() + " by " + change.operation()
-                                        + ". The bean has another copy, so the change is lost. Make the change in a"
-                                        + " @Replicated method, or pass the changed object to one"));
+                    && !isSaved(change, object)) {
+                boolean dropped = !isHandedOn(call, change, object)
+                        && reads(change, object).findAny().isEmpty()
+                        && !TAKES.matcher(change.operation()).matches();
+                report(
+                        dropped ? certain : Severity.WARNING,
+                        DeploymentErrors.COPY_CHANGED,
+                        Sites.beside(change.site(), call.site()),
+                        "changes " + (result ? "the result of " : "an object that it has passed to ")
+                                + call.effect().where() + " by " + change.operation()
+                                + ". The bean has another copy, so the change is lost. Make the change in a"
+                                + " @Replicated method, or pass the changed object to one");
             }
         }
     }
@@ -143,26 +141,24 @@ final class CopyCheck {
                                 && sites.precedes(returned.site(), load.site()));
     }
 
-    /** Returns the severity of a change of an object that is dropped, or empty if the change serves another purpose. */
-    private Optional<Severity> judge(Change change, HeapObject object) {
-        Site site = change.site();
-        List<Site> reads = Stream.concat(loads(object, change.slot()), uses(object, Purpose.INSPECTED))
-                .filter(read -> sites.precedes(site, read))
-                .toList();
-        if (reads.isEmpty()) {
-            return Optional.of(TAKES.matcher(change.operation()).matches() ? Severity.WARNING : certain);
-        }
-        boolean saved =
-                trace.calls.stream().anyMatch(next -> next.effect().write() && sites.precedes(site, next.site()));
-        boolean adds = change.slot().equals(Heap.ELEMENTS)
-                ? ADDS.matcher(change.operation()).matches()
-                : change.value().objects().isEmpty()
-                        && !Descriptor.isReference(change.value().type())
-                        && loads(object, change.slot()).anyMatch(read -> sites.precedes(read, site));
-        boolean orders = change.operation().matches("\\w+\\.(sort|reverse|shuffle)");
-        return saved || orders || (!adds && method.getReturnType() != void.class)
-                ? Optional.empty()
-                : Optional.of(Severity.WARNING);
+    /** Returns whether the changed object, or a value that is read from it, goes to a write or comes from one. */
+    private boolean isSaved(Change change, HeapObject object) {
+        return trace.calls.stream()
+                .filter(call -> call.effect().write())
+                .anyMatch(write -> sites.precedes(change.site(), write.site())
+                        ? passes(write, object)
+                                || loads(object, change.slot())
+                                        .anyMatch(read -> sites.precedes(change.site(), read)
+                                                && sites.precedes(read, write.site()))
+                        : passes(write, object)
+                                && write.effect().fills().stream()
+                                        .anyMatch(fill -> fill.slot().equals(change.slot())));
+    }
+
+    /** Returns the instructions that read what a change has stored. */
+    private Stream<Site> reads(Change change, HeapObject object) {
+        return Stream.concat(loads(object, change.slot()), uses(object, Purpose.INSPECTED))
+                .filter(read -> sites.precedes(change.site(), read));
     }
 
     private void checkArgument(Call call, BeanEffects.Fill fill) {
@@ -300,6 +296,6 @@ final class CopyCheck {
     }
 
     private void report(Severity severity, String code, Site site, String text) {
-        problems.report(severity, code, where, text + FlowCheck.ACCEPT, sites.place(site), code + Sites.id(site));
+        problems.report(severity, code, where, text + Remedies.ACCEPT, sites.place(site), code + Sites.id(site));
     }
 }

@@ -23,22 +23,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data-flow analysis of one bean method. It finds the changes that the method makes to state, and where its
  * non-deterministic inputs end up.
  *
- * <p>It interprets the application's code and uses {@link JdkModel} for the JDK. Any other code is assumed to change
- * nothing and to be deterministic, because a false error would stop a correct application.
- *
- * <p>A <em>basic</em> analysis finds what versions without the thorough one already refused, so its errors can stop any
- * node. A <em>thorough</em> one follows more: arguments, subclasses, libraries' results and values that pass through
- * fields. Running applications may have what it finds, so that must not stop an existing cluster.
+ * <p>It interprets the application's code. For any other call, {@link CallVerdicts} decides whether it is an input, and
+ * {@link JdkModel} what becomes of its objects.
  */
 final class DataFlow {
     private static final int STEPS_MAX = 300_000;
+    private static final int LIBRARY_STEPS_MAX = 30_000;
 
     private final ApplicationClasses application;
 
@@ -53,6 +49,7 @@ final class DataFlow {
     private final Set<Nondeterminism> sources = new LinkedHashSet<>();
     private final Map<Nondeterminism, String> reached = new LinkedHashMap<>();
     private final Role role;
+    private final LocalFields local;
     private @Nullable BeanEffects replicated;
     private Trace trace = new Trace();
     private List<Value> parameters = List.of();
@@ -62,10 +59,12 @@ final class DataFlow {
 
     /** What the analyzed code is. */
     enum Role {
-        /** A write, or other code whose calls of writes are followed. */
+        /** A write, or the code of a library that a write calls. */
         WRITE,
-        /** A read. Its calls of writes are reported elsewhere. */
+        /** A read. Its calls of writes are traced, and not followed. */
         READ,
+        /** Code that runs on one node only, so that it may call anything. */
+        OUTSIDE,
         /** The initialization of a class or a bean, which each node runs for itself. */
         INITIALIZER
     }
@@ -101,8 +100,6 @@ final class DataFlow {
      * @param changes for each state field whose contents change, the first operation that changes them
      * @param sources all non-deterministic inputs
      * @param reached for each input that affects the state or the result, a description of what it affects
-     * @param neverAccepted the inputs that come from a bean field that is neither state, transient nor injected; no
-     *     version of Muster has deployed a bean with such an input
      * @param thrown the classes of the exceptions that the code creates and does not catch
      * @param lateException describes a thrown exception that can follow a change of the state, or is null
      */
@@ -110,7 +107,7 @@ final class DataFlow {
             Map<String, String> changes,
             Set<Nondeterminism> sources,
             Map<Nondeterminism, String> reached,
-            Set<Nondeterminism> neverAccepted,
+
             Set<Class<?>> thrown,
             ChangeOrder.@Nullable LateException lateException) {}
 
@@ -128,24 +125,12 @@ final class DataFlow {
 
     private record Visit(CallChain chain, List<Value> arguments, Context context) {}
 
-    /**
-     * Prepares a basic analysis.
-     *
-     * @param entersWrites whether to follow calls of writes
-     */
-    DataFlow(Class<?> bean, CodeWalk code, Predicate<Field> injected, boolean entersWrites) {
-        this.application = new ApplicationClasses(bean, code, false);
-        this.role = entersWrites ? Role.WRITE : Role.READ;
-        this.fields = new FieldModel(this, injected, null);
-        this.calls = new CallModel(this, null, entersWrites);
-    }
-
-    /** Prepares an analysis that also follows the fields that are not state. */
     DataFlow(ApplicationClasses application, LocalFields local, Role role) {
         this.application = application;
         this.role = role;
-        this.fields = new FieldModel(this, local::isInjectionPoint, local);
-        this.calls = new CallModel(this, local, role != Role.READ);
+        this.local = local;
+        this.fields = new FieldModel(this, local);
+        this.calls = new CallModel(this, local);
     }
 
     /**
@@ -170,11 +155,8 @@ final class DataFlow {
         List<Value> arguments = new ArrayList<>();
         for (Parameter parameter : method.getParameters()) {
             Value given = Value.of(new HeapObject.Given(new CallChain.Site(outside, arguments.size()), List.of()));
-            arguments.add(
-                    isThorough()
-                            ? given.as(TypeVariables.erasure(variables.resolve(parameter.getParameterizedType()))
-                                    .descriptorString())
-                            : Value.NONE);
+            arguments.add(given.as(TypeVariables.erasure(variables.resolve(parameter.getParameterizedType()))
+                    .descriptorString()));
         }
         parameters = List.copyOf(arguments);
         if (!Modifier.isStatic(method.getModifiers())) {
@@ -199,7 +181,7 @@ final class DataFlow {
         int version;
         // Repeat until the heap stops changing. Only the last pass counts, because only it sees the complete heap.
         do {
-            version = heap.version() + fields.version();
+            version = heap.version();
             visited.clear();
             changes.clear();
             sources.clear();
@@ -215,16 +197,11 @@ final class DataFlow {
                         entries.get(i).arguments());
                 reaches(result, "the result");
             }
-        } while (version != heap.version() + fields.version());
+        } while (version != heap.version());
         sources.removeIf(calls::isReseeded);
         reached.keySet().removeIf(source -> calls.isOverwritten(source) || calls.isReseeded(source));
         return new Findings(
-                changes,
-                sources,
-                reached,
-                fields.neverAccepted(),
-                escaping,
-                order.lateException().orElse(null));
+                changes, sources, reached, escaping, order.lateException().orElse(null));
     }
 
     /** Returns the result of the last call that was analyzed. */
@@ -261,8 +238,12 @@ final class DataFlow {
         return parameters;
     }
 
-    boolean isThorough() {
-        return application.thorough();
+    LocalFields local() {
+        return local;
+    }
+
+    Role role() {
+        return role;
     }
 
     boolean isInitializing() {
@@ -290,8 +271,9 @@ final class DataFlow {
     }
 
     void countStep() throws IOException {
-        if (++steps > STEPS_MAX) {
-            throw new IOException("it takes more than " + STEPS_MAX + " steps");
+        int max = application.libraries() ? LIBRARY_STEPS_MAX : STEPS_MAX;
+        if (++steps > max) {
+            throw new IOException("it takes more than " + max + " steps");
         }
     }
 
@@ -345,6 +327,7 @@ final class DataFlow {
             for (HeapObject object : exception.objects()) {
                 if (object instanceof HeapObject.Local created && created.type() != null) {
                     escaping.add(created.type());
+                    trace.exits.add(context.site());
                     order.onThrow(context.site(), created.type());
                 }
             }

@@ -60,8 +60,6 @@ public final class DeploymentReader {
     private final Problems problems;
     private Codecs codecs = new Codecs();
     private final CodeWalk code = new CodeWalk();
-    /** The fields that are not state although they lack {@code @Inject}. */
-    private final Set<Field> dependencies = new HashSet<>();
 
     /** The reads that other classes are expected to call, as opposed to helpers and observers. */
     private final Set<Method> declaredReads = new HashSet<>();
@@ -102,9 +100,9 @@ public final class DeploymentReader {
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
-        boolean onlyWarn = reading.config()
-                .map(config -> config.get(CdiKeys.CHECKS_DETERMINISM).equals("warn"))
-                .orElse(false);
+        if (reading.config().filter(CdiKeys::isStrict).isPresent()) {
+            problems.failOnWarnings();
+        }
         Set<Class<?>> replicated = new HashSet<>();
         types.forEach(type -> replicated.add(type.getJavaClass()));
         codecs = codecs.forBeans(replicated);
@@ -113,11 +111,10 @@ public final class DeploymentReader {
             if (new ClassCheck(type, container, problems).run(replicated)) {
                 StateReader state = new StateReader(type, container, code, codecs, problems);
                 valid.put(type, state);
-                dependencies.addAll(state.dependencies());
             }
         }
         List<ReplicatedBean<?>> beans = new ArrayList<>();
-        valid.forEach((type, state) -> beans.add(bean(type, state, replicated, beanKeys, level, onlyWarn)));
+        valid.forEach((type, state) -> beans.add(bean(type, state, replicated, beanKeys, level)));
         beans.sort(Comparator.<ReplicatedBean<?>, String>comparing(ReplicatedBean::group)
                 .thenComparing(ReplicatedBean::name)
                 .thenComparing(bean -> bean.javaClass().getName()));
@@ -237,8 +234,7 @@ public final class DeploymentReader {
             StateReader fields,
             Set<Class<?>> replicated,
             BeanKeys.Source beanKeys,
-            Consistency fallback,
-            boolean onlyWarn) {
+            Consistency fallback) {
         Replicated annotation = Stereotypes.replicated(type).getFirst();
         Class<T> javaClass = type.getJavaClass();
         BeanKeys keys = new BeanKeys(name(type), beanKeys, problems);
@@ -262,18 +258,12 @@ public final class DeploymentReader {
         keys.checkUnused();
         ObjectState state = fields.read();
         SnapshotMethods own = SnapshotMethodReader.read(javaClass, table, problems);
-        FlowCheck flow = new FlowCheck(
-                javaClass, table, code, field -> injected.contains(field) || dependencies.contains(field), problems);
-        flow.reads();
-        flow.writes(onlyWarn, own != null);
-        check.firedEvents();
+
         if (client) {
             check.publishedEvents();
         }
-        BatchHook hook = BatchHookReader.read(javaClass, table, check, flow, problems);
-        List<Migration> migrations = new MigrationReader(
-                        table, releases, method -> flow.write(method, onlyWarn, own != null), problems)
-                .read(javaClass);
+        BatchHook hook = BatchHookReader.read(javaClass, table, check, fields, problems);
+        List<Migration> migrations = new MigrationReader(table, releases, problems).read(javaClass);
         table.reads().values().stream()
                 .filter(read -> Roles.event(read).isEmpty())
                 .forEach(declaredReads::add);
@@ -281,7 +271,7 @@ public final class DeploymentReader {
                         table,
                         instance,
                         method -> !check.changes(method).isEmpty()
-                                || !flow.changes(method).isEmpty(),
+                                || !fields.changes(method, table.where(method)).isEmpty(),
                         method -> trial.read(method, level, List.of()))
                 .read(methods);
         return new ReplicatedBean<>(

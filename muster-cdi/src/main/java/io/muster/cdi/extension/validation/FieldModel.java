@@ -2,6 +2,7 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.Replayable;
 import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -12,19 +13,14 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +31,9 @@ final class FieldModel {
     private static final String ASSIGNED = "[assigned]";
 
     private final DataFlow flow;
-    private final Predicate<Field> injected;
-    private final Set<String> assignedStatics = new HashSet<>();
-
-    private final @Nullable LocalFields local;
+    private final LocalFields local;
     private final Map<Field, Value> staticValues = new HashMap<>();
     private final Map<Field, Set<Edit>> edits = new HashMap<>();
-    private final Set<Nondeterminism> neverAccepted = new HashSet<>();
 
     /** How code changes an unreplicated field or its contents. It tells data from a cache or a scratch value. */
     enum Edit {
@@ -57,20 +49,9 @@ final class FieldModel {
         CLEAR
     }
 
-    /**
-     * Creates the model of one analysis.
-     *
-     * @param local null if the values of fields that are not state count as deterministic
-     */
-    FieldModel(DataFlow flow, Predicate<Field> injected, @Nullable LocalFields local) {
+    FieldModel(DataFlow flow, LocalFields local) {
         this.local = local;
         this.flow = flow;
-        this.injected = injected;
-    }
-
-    /** Returns a number that changes whenever another static field is found to be assigned. */
-    int version() {
-        return assignedStatics.size();
     }
 
     /** Returns what the analyzed code assigns to static fields. */
@@ -124,10 +105,6 @@ final class FieldModel {
                 field);
     }
 
-    Set<Nondeterminism> neverAccepted() {
-        return neverAccepted;
-    }
-
     Value load(Context context, ClassFile.Use use, Value holder) {
         Field field = find(context, use);
         if (field == null) {
@@ -135,22 +112,16 @@ final class FieldModel {
         }
         flow.trace().loads.add(new Trace.Load(context.site(), holder, slot(field)));
         Value loaded = flow.heap().load(holder, slot(field));
-        if (local != null && !owners(holder, field).isEmpty() && !isState(holder, field)) {
+        if (!owners(holder, field).isEmpty() && !isState(holder, field)) {
             loaded = loadLocal(context, holder, field, local).dependingOn(holder);
-        } else if (flow.isThorough()
-                && holder.has(HeapObject.Held.class)
-                && Stereotypes.isReplicated(field.getType())) {
+        } else if (holder.has(HeapObject.Held.class) && Stereotypes.isReplicated(field.getType())) {
             loaded = Value.of(new HeapObject.Bean(field.getType()));
-        } else if (isBean(holder)) {
-            if (isState(holder, field)) {
-                loaded = Value.of(new HeapObject.State(name(field)));
-            } else if (Stereotypes.isReplicated(field.getType())) {
-                loaded = Value.of(new HeapObject.Bean(field.getType()));
-            } else if (has(field, "org.eclipse.microprofile.config.inject.ConfigProperty")) {
-                loaded = source(context, Kind.ENVIRONMENT, "the @ConfigProperty ", field);
-            } else if (isGenerator(field)) {
-                loaded = source(context, Kind.RANDOM_FIELD, "the generator ", field);
-            }
+        } else if (isState(holder, field)) {
+            loaded = Value.of(new HeapObject.State(name(field)));
+        } else if (holder.has(HeapObject.State.class)
+                && Modifier.isTransient(field.getModifiers())
+                && CallVerdicts.isOpen(field.getType())) {
+            loaded = loaded.or(Value.of(new HeapObject.Shared(field.getType(), false)));
         }
         return field.getType().isPrimitive() ? loaded.onlySources() : loaded;
     }
@@ -175,15 +146,11 @@ final class FieldModel {
             } else if (owner instanceof HeapObject.Shared(Class<?> type, boolean managed) && managed) {
                 known.used().add(type);
                 initial = initial.or(known.initial(type, field));
-            } else if (flow.isThorough()) {
+            } else {
                 initial = initial.or(known.ofPlainObject(field));
             }
         }
-        Value loaded = current(context, field, initial, known);
-        if (isBean(holder) && !Modifier.isTransient(field.getModifiers()) && !isInjected(field)) {
-            neverAccepted.addAll(loaded.sources());
-        }
-        return loaded;
+        return current(context, field, initial, known);
     }
 
     /**
@@ -202,12 +169,14 @@ final class FieldModel {
                     source.what().endsWith(name(field)) ? source.what() : source.what() + " through " + name(field);
             value = value.or(flow.source(context, source.kind(), what, fix(context, source, field), field));
         }
-        if (flow.isThorough()) {
-            HeapObject held = new HeapObject.Held(field);
-            value = value.or(flow.heap().stored(held, ASSIGNED))
-                    .dependingOn(flow.heap().deepSources(List.of(flow.heap().stored(held, Heap.ELEMENTS))));
-        }
-        return known.changed().contains(field)
+        HeapObject held = new HeapObject.Held(field);
+        value = value.or(flow.heap().stored(held, ASSIGNED))
+                .dependingOn(flow.heap().deepSources(List.of(flow.heap().stored(held, Heap.ELEMENTS))));
+        // Any code may assign the static variable of a library.
+        boolean open = flow.application().libraries()
+                && Modifier.isStatic(field.getModifiers())
+                && !Modifier.isFinal(field.getModifiers());
+        return open || known.changed().contains(field)
                 ? value.or(source(context, Kind.LOCAL_STATE, "the unreplicated field ", field))
                 : value;
     }
@@ -230,10 +199,10 @@ final class FieldModel {
         if (field == null) {
             return;
         }
-        if (local != null && !owners(holder, field).isEmpty() && !isState(holder, field)) {
+        if (!owners(holder, field).isEmpty() && !isState(holder, field)) {
             assign(context, field, value);
-        } else if (isBean(holder) && isState(holder, field)) {
-            // CodeCheck reports such an assignment in a read.
+        } else if (isState(holder, field)) {
+            flow.trace().assignedState.add(name(field));
             flow.reachesState(context, value, name(field), "an assignment");
         } else if (Modifier.isTransient(field.getModifiers())) {
             flow.heap().store(holder, slot(field), value.dependingOn(context.condition()));
@@ -252,22 +221,15 @@ final class FieldModel {
             return source(context, Kind.RANDOM_FIELD, "the generator ", field);
         }
         Class<?> type = field.getType();
-        boolean counter = type == AtomicInteger.class
-                || type == AtomicLong.class
-                || ((type == int.class || type == long.class)
-                        && assignedStatics.contains(use.owner() + "." + use.name()));
-        if (counter && !flow.isThorough() && !isInitializing(context.site().chain())) {
-            return source(context, Kind.STATIC_FIELD, "the static field ", field);
-        }
         Class<?> owner = field.getDeclaringClass();
-        if (local == null
-                || field.isSynthetic()
+        if (field.isSynthetic()
                 || (field.isEnumConstant()
-                        && !(flow.isThorough()
-                                && (owner.isSealed()
-                                        || !LocalFields.fields(owner).isEmpty())))
-                || !flow.application().contains(owner)) {
+                        && !owner.isSealed()
+                        && LocalFields.fields(owner).isEmpty())) {
             return Value.NONE;
+        }
+        if (!flow.application().contains(owner)) {
+            return ofLibrary(context, field);
         }
         if (isInitializing(context.site().chain()) && staticValues.containsKey(field)) {
             return staticValues.getOrDefault(field, Value.NONE);
@@ -281,34 +243,34 @@ final class FieldModel {
         return type.isPrimitive() ? loaded.onlySources() : loaded;
     }
 
+    /** Returns the value of a static field whose class is not interpreted. */
+    private Value ofLibrary(Context context, Field field) {
+        Class<?> owner = field.getDeclaringClass();
+        if (Classes.isOfJdk(owner) || flow.application().files().verdict(owner, "") != Kind.UNKNOWN) {
+            return Value.NONE;
+        }
+        if (Modifier.isFinal(field.getModifiers())
+                && (flow.role() != DataFlow.Role.WRITE || local.libraries().isConstant(field))) {
+            return field.getType().isPrimitive() ? Value.NONE : Value.of(new HeapObject.Held(field));
+        }
+        return source(context, Kind.ENVIRONMENT, "the static field ", field);
+    }
+
     private static boolean isInitializing(CallChain chain) {
         return chain.start().startsWith("<clinit>");
     }
 
     void storeStatic(Context context, ClassFile.Use use, Value value) {
-        assignedStatics.add(use.owner() + "." + use.name());
-        Field field = local == null ? null : find(context, use);
+        Field field = find(context, use);
         if (field != null) {
             assign(context, field, value);
             staticValues.merge(field, value.dependingOn(context.condition()), Value::or);
         }
     }
 
-    private static boolean isBean(Value holder) {
-        return holder.objects().stream().anyMatch(HeapObject.Bean.class::isInstance);
-    }
-
     private boolean isState(Value holder, Field field) {
-        LocalFields known = local;
-        if (known != null) {
-            return holder.objects().stream()
-                    .anyMatch(object -> object instanceof HeapObject.Bean bean && known.isState(bean.type(), field));
-        }
-        return !Modifier.isTransient(field.getModifiers()) && !isInjected(field);
-    }
-
-    private boolean isInjected(Field field) {
-        return injected.test(field) || has(field, "jakarta.inject.Inject");
+        return holder.objects().stream()
+                .anyMatch(object -> object instanceof HeapObject.Bean bean && local.isState(bean.type(), field));
     }
 
     /**
@@ -353,11 +315,6 @@ final class FieldModel {
         }
     }
 
-    private static boolean has(Field field, String annotation) {
-        return Arrays.stream(field.getAnnotations())
-                .anyMatch(each -> each.annotationType().getName().equals(annotation));
-    }
-
     static String slot(Field field) {
         return (Modifier.isTransient(field.getModifiers()) ? Heap.TRANSIENT : "") + name(field);
     }
@@ -369,7 +326,7 @@ final class FieldModel {
     private @Nullable Field find(Context context, ClassFile.Use use) {
         Class<?> owner = context.load(use.owner());
         return ClassMembers.field(owner, use.name())
-                .or(() -> Stream.ofNullable(flow.isThorough() ? owner : null)
+                .or(() -> Stream.ofNullable(owner)
                         .flatMap(type -> Stream.of(type.getFields()))
                         .filter(inherited -> inherited.getName().equals(use.name()))
                         .findFirst())

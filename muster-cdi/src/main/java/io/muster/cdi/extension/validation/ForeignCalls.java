@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What a thorough analysis assumes of the objects that are passed to the JDK or to a library. */
+/** What the data-flow analysis assumes of the objects that are passed to the JDK or to a library. */
 record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
     /** The methods by which other objects, such as buffers, digests and builders, take in their arguments. */
     private static final Pattern ABSORBS = Pattern.compile("(put|add|append|insert|write|update|set).*");

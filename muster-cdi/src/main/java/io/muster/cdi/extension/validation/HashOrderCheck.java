@@ -130,7 +130,7 @@ record HashOrderCheck(DataFlow flow, String where, Problems problems) {
                 "takes the first match from " + FieldModel.name(field) + " in " + site.chain()
                         + ". Its keys have no hashCode of their own, so each replica has another order. Create it as a "
                         + (Map.class.isAssignableFrom(field.getType()) ? "LinkedHashMap" : "LinkedHashSet")
-                        + FlowCheck.ACCEPT,
+                        + Remedies.ACCEPT,
                 flow.sites().place(site),
                 "order of " + field);
     }

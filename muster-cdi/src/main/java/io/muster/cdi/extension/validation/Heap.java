@@ -56,7 +56,9 @@ final class Heap {
                         case HeapObject.Given given -> part(given, slot, content);
                         // An injected Instance or collection is modeled as the same object as its elements.
                         case HeapObject.Shared shared -> slot.equals(ELEMENTS) ? Value.of(shared) : content;
-                        case HeapObject.Lambda lambda -> content;
+                        case HeapObject.Scoped scoped -> slot.equals(ELEMENTS) ? Value.of(scoped) : Value.NONE;
+                        case HeapObject.Lambda lambda ->
+                            slot.equals(ELEMENTS) && holder.has(HeapObject.Held.class) ? Value.of(lambda) : content;
                         default -> withoutReplacedState(content);
                     });
         }
@@ -184,6 +186,13 @@ final class Heap {
          * @param managed whether the container creates and injects it
          */
         record Shared(Class<?> type, boolean managed) implements HeapObject {}
+
+        /**
+         * The client proxy of a bean whose scope is narrower than the application. It accompanies the bean in a value.
+         *
+         * @param ofRequest whether the scope certainly belongs to the caller
+         */
+        record Scoped(String name, boolean ofRequest) implements HeapObject {}
 
         /** Every object that is reachable from one unreplicated field. */
         record Held(Field field) implements HeapObject {}

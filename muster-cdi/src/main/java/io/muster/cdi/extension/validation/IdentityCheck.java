@@ -192,7 +192,7 @@ record IdentityCheck(DataFlow flow, String where, Severity certain, Problems pro
                 DeploymentErrors.COMPARED_BY_IDENTITY,
                 where,
                 "compares instances of " + name + " by identity, with " + comparison.operation() + " in "
-                        + comparison.site().chain() + ". " + reason + ". " + remedy + FlowCheck.ACCEPT,
+                        + comparison.site().chain() + ". " + reason + ". " + remedy + Remedies.ACCEPT,
                 flow.sites().place(comparison.site()),
                 remedy.startsWith("Give") ? "equals of " + type.getName() : Sites.id(comparison.site()));
     }

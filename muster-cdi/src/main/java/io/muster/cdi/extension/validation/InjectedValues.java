@@ -1,11 +1,13 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.Classes;
 import io.muster.cdi.Deterministic;
 import io.muster.cdi.extension.model.Injections;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
+import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
@@ -22,7 +24,6 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
@@ -34,16 +35,12 @@ import org.jspecify.annotations.Nullable;
 final class InjectedValues {
     private static final String CONFIG_PROPERTY = "org.eclipse.microprofile.config.inject.ConfigProperty";
 
-    /** The types and annotations that mark an injected value as specific to one node or request. */
-    private static final Map<String, Kind> LOCAL = Map.of(
-            "org.eclipse.microprofile.config.inject.ConfigProperties", Kind.ENVIRONMENT,
-            "io.smallrye.config.ConfigMapping", Kind.ENVIRONMENT,
-            "org.eclipse.microprofile.jwt.Claim", Kind.ENVIRONMENT,
-            "org.eclipse.microprofile.jwt.JsonWebToken", Kind.ENVIRONMENT,
-            "java.security.Principal", Kind.ENVIRONMENT,
-            "org.eclipse.microprofile.rest.client.inject.RestClient", Kind.IO,
-            "jakarta.persistence.EntityManager", Kind.IO,
-            "jakarta.persistence.PersistenceContext", Kind.IO);
+    /** The annotations that mark an injected value as a setting of one node. */
+    private static final Set<String> SETTINGS =
+            Set.of("org.eclipse.microprofile.config.inject.ConfigProperties", "io.smallrye.config.ConfigMapping");
+
+    private static final Set<String> SCOPES_OF_REQUESTS =
+            Set.of("RequestScoped", "SessionScoped", "ConversationScoped", "TransactionScoped");
 
     private final BeanContainer container;
     private final boolean resolves;
@@ -64,9 +61,7 @@ final class InjectedValues {
                 && !field.isAnnotationPresent(Produces.class)
                 && Stream.of(field.getAnnotations())
                         .map(Annotation::annotationType)
-                        .anyMatch(type -> type == Inject.class
-                                || container.isQualifier(type)
-                                || LOCAL.containsKey(type.getName()));
+                        .anyMatch(type -> type == Inject.class || container.isQualifier(type));
     }
 
     /**
@@ -92,7 +87,8 @@ final class InjectedValues {
         Value value = Value.NONE;
         List<Annotation> qualifiers = Injections.qualifiers(
                 container, List.of(point.getAnnotations()), point instanceof Field field ? field.getName() : "");
-        for (Bean<?> bean : Injections.beans(container, type, qualifiers)) {
+        List<Bean<?>> beans = Injections.beans(container, type, qualifiers);
+        for (Bean<?> bean : beans) {
             Class<?> owner = bean.getBeanClass();
             Value known;
             if (owner != null && wanted.isAssignableFrom(owner)) {
@@ -105,6 +101,11 @@ final class InjectedValues {
                 known = owner == null || producer == null ? null : producers.apply(owner, producer);
             }
             value = value.or(known == null ? unread(wanted, name) : known);
+            if (container.isNormalScope(bean.getScope()) && bean.getScope() != ApplicationScoped.class) {
+                String scope = bean.getScope().getSimpleName();
+                value = value.or(Value.of(
+                        new HeapObject.Scoped("@" + scope, beans.size() == 1 && SCOPES_OF_REQUESTS.contains(scope))));
+            }
         }
         return value;
     }
@@ -119,12 +120,7 @@ final class InjectedValues {
         if (marks.contains(CONFIG_PROPERTY)) {
             return source(Kind.ENVIRONMENT, "the @ConfigProperty " + name);
         }
-        return marks.stream()
-                .filter(LOCAL::containsKey)
-                .findFirst()
-                .map(LOCAL::get)
-                .map(kind -> injected(kind, wanted, name))
-                .orElse(Value.NONE);
+        return marks.stream().anyMatch(SETTINGS::contains) ? injected(Kind.ENVIRONMENT, wanted, name) : Value.NONE;
     }
 
     /** Returns the value of a bean whose code is not analyzed. A clock or generator is assumed to be the system's. */
@@ -132,7 +128,14 @@ final class InjectedValues {
         if (InstantSource.class.isAssignableFrom(wanted)) {
             return injected(Kind.CLOCK, wanted, name);
         }
-        return RandomGenerator.class.isAssignableFrom(wanted) ? injected(Kind.RANDOM, wanted, name) : Value.NONE;
+        if (RandomGenerator.class.isAssignableFrom(wanted)) {
+            return injected(Kind.RANDOM, wanted, name);
+        }
+        if (Modifier.isAbstract(wanted.getModifiers()) && !wanted.isPrimitive() && !wanted.isArray()) {
+            return Value.of(new HeapObject.Shared(wanted, false));
+        }
+        // A value of the JDK has no code of its own that could be judged.
+        return Classes.isOfJdk(wanted) ? injected(Kind.ENVIRONMENT, wanted, name) : Value.NONE;
     }
 
     private static Value injected(Kind kind, Class<?> type, String name) {

@@ -26,8 +26,7 @@ import java.util.stream.Stream;
 /**
  * The effect of calls whose code the data-flow analysis does not read. It knows which JDK methods change an object, and
  * which return a view, an element or a copy of a container. Any other JDK method returns a new object that depends on
- * all its arguments. A library method returns a new object that depends on its receiver, and in a thorough analysis
- * on its arguments too.
+ * all its arguments. A library method returns a new object that depends on its receiver and its arguments.
  */
 final class JdkModel {
     private static final List<Class<?>> CONTAINERS = List.of(
@@ -57,7 +56,7 @@ final class JdkModel {
     private static final Pattern STATIC_COPIES = Pattern.compile(
             "java/util/((List|Set|Map)\\.copyOf|Collections\\.unmodifiable\\w+|Arrays\\.(copyOf|copyOfRange|stream))");
     private static final Pattern FACTORIES =
-            Pattern.compile("java/util/(List|Set|Optional|stream/Stream)\\.of(Nullable)?");
+            Pattern.compile("java/util/(List|Set|Map|Optional|stream/Stream)\\.of(Nullable)?");
     private static final Pattern ELEMENTS = Pattern.compile(
             "get(First|Last|Value|OrDefault)?|next|previous|first|last|peek(First|Last)?|element|floor|ceiling|higher"
                     + "|lower|orElse(Get|Throw)?");
@@ -146,14 +145,13 @@ final class JdkModel {
                 isStatic ? Value.NONE : all.getFirst(),
                 all.subList(isStatic ? 0 : 1, all.size()),
                 source);
-        if (flow.isThorough() && CompletionStage.class.isAssignableFrom(type)) {
+        if (CompletionStage.class.isAssignableFrom(type)) {
             Optional<Value> content = stage(call);
             if (content.isPresent()) {
                 return content.get();
             }
         }
-        if (flow.isThorough()
-                && BOXING.matcher(use.owner() + "." + use.method()).lookingAt()) {
+        if (BOXING.matcher(use.owner() + "." + use.method()).lookingAt()) {
             return all.getFirst().has(HeapObject.Given.class)
                     ? all.getFirst()
                     : context.allocate().dependingOn(heap.deepSources(all));
@@ -172,9 +170,7 @@ final class JdkModel {
         } else {
             returned = context.allocate().dependingOn(call.receiver());
         }
-        if (flow.isThorough()) {
-            returned = new ForeignCalls(flow, heap, this).follow(call, returned, computed);
-        }
+        returned = new ForeignCalls(flow, heap, this).follow(call, returned, computed);
         returned = returned.dependingOn(source);
         return Descriptor.isReference(call.descriptor().result()) ? returned : returned.onlySources();
     }
@@ -245,15 +241,14 @@ final class JdkModel {
                     Context inner =
                             new Context(outer.site(), outer.condition().dependingOn(call.receiver()), outer.mayCatch());
                     results = results.or(flow.calls().apply(inner, lambda, callbackArguments(call)));
-                } else if (flow.isThorough() && object instanceof HeapObject.Local created) {
+                } else if (object instanceof HeapObject.Local created) {
                     results = results.or(callObject(call, call.parameter(i), created));
                 }
             }
         }
         for (HeapObject object : call.receiver().objects()) {
             // The result of a method such as andThen calls its receiver.
-            if (flow.isThorough()
-                    && object instanceof HeapObject.Lambda lambda
+            if (object instanceof HeapObject.Lambda lambda
                     && call.type().isAnnotationPresent(FunctionalInterface.class)) {
                 results = results.or(flow.calls().apply(call.context(), lambda, List.of()));
             }
@@ -289,7 +284,12 @@ final class JdkModel {
         for (int i = 0; i < call.arguments().size(); i++) {
             Value argument = call.arguments().get(i);
             if (call.parameter(i).equals(Descriptor.OBJECT)) {
-                heap.store(container, i == 0 && call.on(Map.class) ? Heap.KEYS : Heap.ELEMENTS, argument);
+                heap.store(
+                        container,
+                        (call.on(Map.class) ? i == 0 : call.type() == Map.class && i % 2 == 0)
+                                ? Heap.KEYS
+                                : Heap.ELEMENTS,
+                        argument);
             } else if (Descriptor.isReference(call.parameter(i))) {
                 copyContents(argument, container);
             }
@@ -325,7 +325,7 @@ final class JdkModel {
             return receiver;
         }
         Value returned = heap.load(receiver, Heap.ELEMENTS);
-        if (flow.isThorough() && call.name().startsWith("compute")) {
+        if (call.name().startsWith("compute")) {
             returned = returned.dependingOn(computed);
         }
         return stores && !state ? returned : returned.dependingOn(inputs);
@@ -397,9 +397,7 @@ final class JdkModel {
                             : call.context().allocate());
         }
         heap.store(view, Heap.ELEMENTS, elements);
-        if (flow.isThorough()) {
-            heap.store(view, VIEWED, call.receiver());
-        }
+        heap.store(view, VIEWED, call.receiver());
         return view;
     }
 
@@ -427,7 +425,7 @@ final class JdkModel {
             return created;
         } else if (call.isStatic(ELEMENT_COLLECTORS)) {
             heap.store(created, KEEPS_ELEMENTS, created);
-        } else if (flow.isThorough() && method.startsWith("java/util/Objects.requireNonNullElse")) {
+        } else if (method.startsWith("java/util/Objects.requireNonNullElse")) {
             return arguments.getFirst().or(method.endsWith("Get") ? computed : arguments.getLast());
         }
         mayContain(call, created, arguments.stream().reduce(computed.or(call.receiver()), Value::or));

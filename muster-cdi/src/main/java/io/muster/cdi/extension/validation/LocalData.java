@@ -62,7 +62,7 @@ final class LocalData {
         for (Nondeterminism source : findings.reached().keySet()) {
             Field field = source.field();
             if (source.kind() == Kind.LOCAL_STATE && field != null && fields.contains(field)) {
-                FlowCheck.report(
+                source.report(
                         problems,
                         isLost(field) ? certain : Severity.WARNING,
                         DeploymentErrors.DATA_OUTSIDE_STATE,
@@ -70,8 +70,7 @@ final class LocalData {
                         "returns data from " + source.what()
                                 + ", which a write changes. No snapshot contains it, so a restart"
                                 + " loses it and replicas can differ. "
-                                + source.fix().remedy() + FlowCheck.ACCEPT,
-                        source);
+                                + source.fix().remedy() + Remedies.ACCEPT);
             }
         }
     }

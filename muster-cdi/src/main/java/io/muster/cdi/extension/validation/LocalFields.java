@@ -41,7 +41,7 @@ final class LocalFields {
     private final CodeWalk code;
     private final InjectedValues injected;
     private final BiPredicate<Class<?>, Field> state;
-    private final boolean trustsLibraries;
+    private @Nullable LibraryCode libraries;
 
     private final Map<Class<?>, Map<Field, Value>> instances = new HashMap<>();
     private final Map<Class<?>, Map<Field, Value>> statics = new HashMap<>();
@@ -53,36 +53,29 @@ final class LocalFields {
     private final Set<Class<?>> unread = new LinkedHashSet<>();
 
     /**
-     * Prepares the basic analyses of one replicated bean.
+     * Prepares the analyses of one bean.
      *
      * @param state tells whether a field of a replicated class is state
-     * @param trustsLibraries whether the result of code that is not read counts as deterministic
      */
-    LocalFields(
-            Class<?> bean,
-            CodeWalk code,
-            InjectedValues injected,
-            BiPredicate<Class<?>, Field> state,
-            boolean trustsLibraries) {
-        this(new ApplicationClasses(bean, code, false), injected, state, trustsLibraries);
+    LocalFields(Class<?> bean, CodeWalk code, InjectedValues injected, BiPredicate<Class<?>, Field> state) {
+        this(new ApplicationClasses(bean, code, false), injected, state);
     }
 
-    private LocalFields(
-            ApplicationClasses application,
-            InjectedValues injected,
-            BiPredicate<Class<?>, Field> state,
-            boolean trustsLibraries) {
+    private LocalFields(ApplicationClasses application, InjectedValues injected, BiPredicate<Class<?>, Field> state) {
         this.application = application;
         this.code = application.files();
         this.injected = injected;
         this.state = state;
-        this.trustsLibraries = trustsLibraries;
     }
 
-    /** Returns a new instance for the thorough analyses of the same bean. */
-    LocalFields thorough() {
-        return new LocalFields(
-                new ApplicationClasses(application.bean(), code, true), injected, state, trustsLibraries);
+    LibraryCode libraries() {
+        if (libraries == null) {
+            libraries = new LibraryCode(
+                    application.libraries()
+                            ? this
+                            : new LocalFields(new ApplicationClasses(application.bean(), code, true), injected, state));
+        }
+        return libraries;
     }
 
     /** Returns the lambdas and other objects that initializers store in a field of an object that is no bean. */
@@ -106,10 +99,6 @@ final class LocalFields {
 
     boolean isInjectionPoint(Field field) {
         return injected.isInjectionPoint(field);
-    }
-
-    boolean trustsLibraries() {
-        return trustsLibraries;
     }
 
     /** Returns the fields that are known to change after their initialization. Callers add to the set. */
@@ -298,7 +287,7 @@ final class LocalFields {
                 objects.add(object);
             } else if (local.type() != null && flow.application().contains(local.type())) {
                 objects.add(new HeapObject.Shared(local.type(), false));
-                for (Field field : application.thorough() ? fields(local.type()) : List.<Field>of()) {
+                for (Field field : fields(local.type())) {
                     // The placeholder ends the recursion if objects refer to each other.
                     if (plain.putIfAbsent(field, Value.NONE) == null) {
                         Value content = export(flow, flow.heap().stored(local, FieldModel.slot(field)), field);

@@ -12,7 +12,6 @@ import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
-import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import io.muster.release.ReleaseKey;
 import jakarta.annotation.PreDestroy;
@@ -35,20 +34,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs the thorough analysis of each replicated bean. It reports state and results that depend on values of one node
- * (problems 1120 to 1122, 1128, 1129 and 1132), and then starts the checks of copies.
- *
- * <p>The check needs bean resolution, so it runs after {@link FlowCheck}. A finding that certainly loses or forks data
- * is a {@link Severity#HAZARD}, unless versions without the thorough analysis refused it too.
+ * Runs the data-flow analysis of each replicated bean, and passes the results to the checks of inputs, guards, copies
+ * and callers. It needs bean resolution. A finding that certainly loses or forks data is a {@link Severity#HAZARD}.
  */
 public final class LocalValueCheck {
     private final ReplicatedBean<?> bean;
-    private final CodeWalk code;
-    private final LocalFields basic;
+    private final GuardCheck guards;
     private final LocalFields local;
     private final MethodTable table;
     private final Problems problems;
-    private final boolean onlyWarn;
+
     private final ReleaseKey.Mode releases;
     private final Severity certain;
     private final LocalData data;
@@ -66,25 +61,20 @@ public final class LocalValueCheck {
             Problems problems) {
         Map<Class<?>, ReplicatedBean<?>> all = deployment.byClass();
         this.bean = bean;
-        this.code = code;
+
         this.problems = problems;
-        this.onlyWarn = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");
+        boolean onlyWarn = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");
         this.releases = ReleaseKey.of(deployment.config()).mode();
         this.certain = onlyWarn ? Severity.WARNING : Severity.HAZARD;
         this.data = data;
         this.table = new MethodTable(bean.type(), new Problems());
-        this.basic = new LocalFields(
-                bean.javaClass(),
-                code,
-                new InjectedValues(container, true),
-                (type, field) -> {
-                    ReplicatedBean<?> owner = all.get(type);
-                    return owner == null
-                            || isStored(owner, field)
-                            || (savesItself(owner) && Modifier.isTransient(field.getModifiers()));
-                },
-                true);
-        this.local = basic.thorough();
+        this.local = new LocalFields(bean.javaClass(), code, new InjectedValues(container, true), (type, field) -> {
+            ReplicatedBean<?> owner = all.get(type);
+            return owner == null
+                    || isStored(owner, field)
+                    || (savesItself(owner) && Modifier.isTransient(field.getModifiers()));
+        });
+        this.guards = new GuardCheck(new Interceptions(container, all, local.libraries()), certain, problems);
     }
 
     /** Checks all replicated beans, and returns the fields that their writes change outside the state. */
@@ -185,28 +175,37 @@ public final class LocalValueCheck {
     /** Analyzes the methods again, now with the changing fields as inputs. */
     private void followChanges(Set<Field> written) {
         if (savesItself(bean)) {
-            return;
+            // Such a bean may keep its state in any field, but rarely in a static counter.
+            changedByWrites.stream()
+                    .filter(field -> Modifier.isStatic(field.getModifiers())
+                            && (field.getType().isPrimitive() || Number.class.isAssignableFrom(field.getType())))
+                    .forEach(local.changed()::add);
+        } else {
+            local.changed().addAll(written);
         }
-        local.changed().addAll(written);
-        basic.changed().addAll(local.changed());
         if (!local.changed().isEmpty()) {
             analyses.replaceAll(
                     (method, first) -> analyze(method, new HashSet<>()).orElse(first));
         }
-        writes().stream().map(analyses::get).filter(Objects::nonNull).forEach(write -> data.addWrite(write.flow()));
+        if (!savesItself(bean)) {
+            writes().stream().map(analyses::get).filter(Objects::nonNull).forEach(write -> data.addWrite(write.flow()));
+        }
     }
 
     private void report(Set<Field> written) {
         List<Method> writes = writes();
         analyses.forEach((method, analysis) -> {
+            FindingReporter reporter =
+                    new FindingReporter(table, method, analysis.flow(), analysis.findings(), certain, problems);
+            guards.check(method, table.where(method), analysis.flow());
             if (writes.contains(method)) {
-                reportWrite(method, analysis);
+                reporter.inWrite(data, bean.own() != null);
                 new HashOrderCheck(analysis.flow(), table.where(method), problems).run();
                 new ComparatorCheck(bean, analysis.flow(), table.where(method), problems).run();
                 new UntypedMapCheck(bean, method, analysis.flow(), table.where(method), problems).run();
                 checkExceptions(method, table.where(method), analysis.findings());
             } else {
-                FlowCheck.reportChanges(certain, table, method, analysis.findings(), problems);
+                reporter.inRead();
                 data.reportResult(table.where(method), analysis.findings(), written, certain, problems);
             }
             new IdentityCheck(analysis.flow(), table.where(method), certain, problems).inBean(method);
@@ -274,79 +273,33 @@ public final class LocalValueCheck {
     }
 
     private Optional<Analysis> analyze(Method method, Class<?> type, HeapObject receiver, Set<Field> changes) {
-        DataFlow flow = local.flow(table.reads().containsValue(method) ? DataFlow.Role.READ : DataFlow.Role.WRITE);
+        DataFlow.Role role = table.reads().containsValue(method) ? DataFlow.Role.READ : DataFlow.Role.WRITE;
+        DataFlow flow = local.flow(receiver instanceof HeapObject.Bean ? role : DataFlow.Role.OUTSIDE);
         try {
             Findings findings = flow.analyze(method, type, receiver);
             changes.addAll(flow.fields().edits().keySet());
             return Optional.of(new Analysis(flow, findings));
         } catch (IOException | RuntimeException | LinkageError e) {
-            if (receiver instanceof HeapObject.Bean && causes(direct(), method).isPresent()) {
-                problems.warning(
-                        DeploymentWarnings.NOT_ANALYZED,
-                        table.where(method),
-                        "is not checked for its arguments and injected beans because the analysis failed: " + e
-                                + ". Review it yourself");
+            if (receiver instanceof HeapObject.Bean) {
+                reportUnchecked(problems, table.where(method), e);
             }
             return Optional.empty();
         }
     }
 
-    /** Returns the analysis that {@link FlowCheck} runs. */
-    private DataFlow direct() {
-        return new DataFlow(bean.javaClass(), code, local::isInjectionPoint, true);
-    }
-
-    /** Returns the causes of the inputs that have an effect in a basic analysis, or empty if that fails. */
-    private static Optional<Set<String>> causes(DataFlow flow, Method write) {
-        try {
-            return Optional.of(flow.analyze(write).reached().keySet().stream()
-                    .map(source -> source.fix().cause())
-                    .collect(Collectors.toSet()));
-        } catch (IOException | RuntimeException | LinkageError e) {
-            return Optional.empty();
-        }
-    }
-
-    private void reportWrite(Method write, Analysis analysis) {
-        Findings findings = analysis.findings();
-        if (findings.reached().isEmpty()) {
-            return;
-        }
-        Set<String> reported = new HashSet<>(causes(direct(), write).orElse(Set.of()));
-        Set<String> known = causes(basic.flow(DataFlow.Role.WRITE), write).orElse(Set.of());
-        findings.reached().forEach((source, target) -> {
-            if (isExcused(source) || !reported.add(source.fix().cause())) {
-                return;
-            }
-            boolean old = known.contains(source.fix().cause());
-            boolean forks = source.kind().alwaysDiffers() || data.forks(source, analysis.flow());
-            String where = table.where(write);
-            String text = FlowCheck.effect(source, target);
-            Nondeterminism.Fix fix = source.fix();
-            if (old && !onlyWarn && findings.neverAccepted().contains(source)) {
-                problems.error(DeploymentErrors.NONDETERMINISTIC_STATE, where, text, fix.place(), fix.cause());
-            } else if (old && !onlyWarn && releases == ReleaseKey.Mode.ON) {
-                problems.error(DeploymentWarnings.LOCAL_DEPENDENCY, where, text, fix.place(), fix.cause());
-            } else {
-                Severity severity = forks ? certain : Severity.WARNING;
-                String ofCall = severity == Severity.WARNING
-                        ? DeploymentWarnings.NONDETERMINISM
-                        : DeploymentErrors.NONDETERMINISTIC_STATE;
-                FlowCheck.report(
-                        problems,
-                        severity,
-                        old || source.field() != null ? DeploymentWarnings.LOCAL_DEPENDENCY : ofCall,
-                        where,
-                        text,
-                        source);
-            }
-        });
+    /** Warns of a method whose analysis has failed. Unusual bytecode must not stop a correct application. */
+    static void reportUnchecked(Problems problems, String where, Throwable failure) {
+        problems.warning(
+                DeploymentWarnings.NOT_ANALYZED,
+                where,
+                "is not checked because the analysis failed: " + failure + ". Review it yourself" + Remedies.ACCEPT);
     }
 
     private boolean isExcused(Nondeterminism source) {
         return source.kind() == Kind.POWER
                 || source.kind() == Kind.THREADS
-                || (source.kind() == Kind.IO && bean.own() != null);
+                || ((source.kind() == Kind.IO || source.kind() == Kind.FILES || source.kind() == Kind.UNKNOWN)
+                        && bean.own() != null);
     }
 
     /** Returns the warnings about first values. Without {@code muster.release}, only the node knows if they apply. */
@@ -375,7 +328,7 @@ public final class LocalValueCheck {
             }
             value.sources().stream()
                     .filter(source -> !isExcused(source) && source.kind() != Kind.LOCAL_STATE)
-                    .forEach(source -> FlowCheck.report(
+                    .forEach(source -> source.report(
                             found,
                             source.kind().alwaysDiffers() ? severity : Severity.WARNING,
                             DeploymentWarnings.LOCAL_DEPENDENCY,
@@ -383,8 +336,7 @@ public final class LocalValueCheck {
                             "is state and gets its first value from " + source.what()
                                     + ", which can differ between replicas. " + remedy + ", so that"
                                     + " one node's first state enters the log. If it is safe, annotate the field"
-                                    + " with @DeterminismReviewed(\"why\")",
-                            source));
+                                    + " with @DeterminismReviewed(\"why\")"));
         }
     }
 }

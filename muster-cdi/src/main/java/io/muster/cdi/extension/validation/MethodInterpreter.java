@@ -134,7 +134,7 @@ final class MethodInterpreter {
         } else if (opcode >= Opcodes.IRETURN && opcode <= Opcodes.ARETURN) {
             Value returned = pop(width(opcode - Opcodes.IRETURN));
             flow.trace().use(context().site(), returned, Trace.Purpose.RETURNED);
-            result = result.or(flow.isThorough() ? returned.dependingOn(condition) : returned);
+            result = result.or(returned.dependingOn(condition));
         } else if (opcode >= Opcodes.GETSTATIC && opcode <= Opcodes.NEW) {
             member(instruction, Objects.requireNonNull(instruction.use()));
         } else {
@@ -149,7 +149,7 @@ final class MethodInterpreter {
             return Value.of(new HeapObject.Blank());
         }
         MethodBody.Constant constant = instruction.constant();
-        return flow.isThorough() && constant != null && !constant.isClass()
+        return constant != null && !constant.isClass()
                 ? Value.of(new HeapObject.Literal()).as(String.class.descriptorString())
                 : Value.NONE;
     }

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Finds and checks the {@link Migrate} methods of a bean class. Reports problem 1604.
  *
  * @param releases false if {@code muster.release} is off
- * @param checkAsWrite checks that a method is deterministic
  */
-record MigrationReader(MethodTable table, boolean releases, Consumer<Method> checkAsWrite, Problems problems) {
+record MigrationReader(MethodTable table, boolean releases, Problems problems) {
 
     /** Returns the valid migrations of a class in ascending order. */
     List<Migration> read(Class<?> type) {
@@ -39,7 +37,7 @@ record MigrationReader(MethodTable table, boolean releases, Consumer<Method> che
                     .value();
             String fault = fault(method, number, found.get(number));
             if (fault == null) {
-                checkAsWrite.accept(method);
+
                 try {
                     found.put(
                             number,

@@ -269,7 +269,7 @@ public final class ReadAnalysis {
         return !stored.isAnnotationPresent(ObjectGraph.class) && !stored.isAnnotationPresent(StoredAsJson.class);
     }
 
-    private static boolean isValue(Class<?> type) {
+    static boolean isValue(Class<?> type) {
         return type.isPrimitive()
                 || (type.isEnum() && isForeign(type))
                 || VALUES.matcher(type.getName()).matches();

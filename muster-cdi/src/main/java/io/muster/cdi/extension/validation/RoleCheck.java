@@ -80,7 +80,6 @@ record RoleCheck(Class<?> bean, MethodTable table, InstanceUse instance, Problem
                         + (context.getSimpleName().equals("UriInfo")
                                 ? "Remove it, and build a location with UriBuilder.fromResource(" + bean.getSimpleName()
                                         + ".class), which Response.created resolves against the request"
-                                : "Take the value as a parameter, such as a @HeaderParam, or move the method to a"
-                                        + " resource that calls this bean"));
+                                : "Move the method to a resource that calls this bean. " + Remedies.IDENTITY));
     }
 }

@@ -8,8 +8,10 @@ import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Roles;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.Codecs;
 import io.muster.codec.state.ObjectState;
 import io.muster.codec.state.StateField;
@@ -24,8 +26,10 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,7 +71,7 @@ final class StateReader {
         this.codecs = codecs;
         this.problems = problems;
         this.local = new LocalFields(
-                type.getJavaClass(), code, new InjectedValues(container, false), (bean, field) -> true, false);
+                type.getJavaClass(), code, new InjectedValues(container, false), (bean, field) -> isState(field));
         for (AnnotatedField<?> field : type.getFields()) {
             if (field.isAnnotationPresent(Inject.class) || Roles.isRequestContext(field.getJavaMember())) {
                 injected.add(field.getJavaMember());
@@ -81,14 +85,21 @@ final class StateReader {
         injected.addAll(dependencies);
     }
 
-    /** Returns the fields that have {@code @Inject}, and the {@link #dependencies}. */
+    /** Returns the fields that hold an injected value, a logger or a lock. */
     Set<Field> injected() {
         return injected;
     }
 
-    /** Returns the fields that hold a logger, a lock, or a bean that was injected into a constructor or initializer. */
-    Set<Field> dependencies() {
-        return dependencies;
+    /** Describes the changes that a method can make to the contents of state fields. */
+    List<String> changes(Method method, String where) {
+        try {
+            return local.flow(DataFlow.Role.READ).analyze(method).changes().entrySet().stream()
+                    .map(change -> "changes the contents of " + change.getKey() + " by " + change.getValue())
+                    .toList();
+        } catch (IOException | RuntimeException | LinkageError e) {
+            LocalValueCheck.reportUnchecked(problems, where, e);
+            return List.of();
+        }
     }
 
     /**
@@ -209,16 +220,18 @@ final class StateReader {
             if (code.file(field.getDeclaringClass()).constantFields().contains(field.getName())) {
                 return;
             }
-            Optional<String> input = local.initial(type.getJavaClass(), field).sources().stream()
-                    .filter(source -> source.kind() != Nondeterminism.Kind.ENVIRONMENT)
-                    .map(Nondeterminism::what)
-                    .findFirst();
+            Optional<Nondeterminism> input = local.initial(type.getJavaClass(), field).sources().stream()
+                    .filter(source -> source.kind() != Kind.ENVIRONMENT && source.kind() != Kind.IMPLICIT_DEFAULTS)
+                    .max(Comparator.comparing(source -> source.kind().alwaysDiffers()));
             if (input.isPresent() || !local.unread().isEmpty()) {
-                problems.error(
+                problems.report(
+                        input.filter(source -> source.kind().alwaysDiffers()).isPresent()
+                                ? Severity.HAZARD
+                                : Severity.WARNING,
                         DeploymentErrors.NONDETERMINISTIC_CONSTANT,
                         id,
                         "is final and immutable, so it is not state, but each instance computes its own value"
-                                + input.map(what -> " from " + what).orElse("")
+                                + input.map(source -> " from " + source.what()).orElse("")
                                 + ". Remove final to make it state, or add static if no write uses it");
             }
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.validation.CallChain.Site;
+import java.lang.reflect.Method;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,25 @@ final class Trace {
 
     /** A call of a replicated bean from outside. The arguments do not include the receiver. */
     record Call(Site site, BeanEffects.Effect effect, List<Value> arguments) {}
+
+    /**
+     * A call of a method of a bean that the container manages.
+     *
+     * @param callee the chain that ends in that method
+     * @param arguments the arguments without the receiver
+     */
+    record BeanCall(Site site, CallChain callee, Class<?> bean, Method method, List<Value> arguments) {}
+
+    final Set<BeanCall> beanCalls = new LinkedHashSet<>();
+
+    /** The instructions that throw a new exception out of the analyzed code. */
+    final Set<Site> exits = new LinkedHashSet<>();
+
+    /** The state fields that the code assigns. */
+    final Set<String> assignedState = new LinkedHashSet<>();
+
+    /** The writes that a read calls. */
+    final Set<Method> calledWrites = new LinkedHashSet<>();
 
     final Set<Change> changes = new LinkedHashSet<>();
     final Set<Put> puts = new LinkedHashSet<>();

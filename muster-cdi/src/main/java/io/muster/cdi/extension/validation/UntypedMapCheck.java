@@ -75,7 +75,7 @@ record UntypedMapCheck(ReplicatedBean<?> bean, Method write, DataFlow flow, Stri
                 "puts a value of type " + type.getSimpleName() + " into " + FieldModel.name(field)
                         + ". A snapshot fails unless a Map<String, Object> holds only strings, booleans, numbers, and"
                         + " lists and maps of these. Declare the values of the map as "
-                        + (type == Object.class ? "their actual type" : type.getSimpleName()) + FlowCheck.ACCEPT,
+                        + (type == Object.class ? "their actual type" : type.getSimpleName()) + Remedies.ACCEPT,
                 flow.sites().place(site),
                 "values of " + field);
     }

@@ -3,9 +3,16 @@ package io.muster.cdi.extension.validation;
 import io.muster.bytecode.ClassFile;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 
-/** The deterministic expressions that replace calls of the JDK. */
-final class Replacements {
-    private Replacements() {}
+/** The remedies that several checks print, and the deterministic expressions that replace calls of the JDK. */
+final class Remedies {
+    static final String ACCEPT = ". If it is safe, annotate the method with @DeterminismReviewed(\"why\")";
+    static final String ARGUMENT = "Obtain the value in the caller and pass it as an argument";
+    static final String IDENTITY = ARGUMENT + ". Take a user or a tenant from the authenticated identity";
+    static final String EFFECT =
+            "For an effect that must happen once, publish an event to a @ChangeStream, and act on it"
+                    + " in a @TopicConsumer";
+
+    private Remedies() {}
 
     /** Returns the remedy for a call: the exact expression if there is one, or else the advice for its kind. */
     static String remedy(Kind kind, Class<?> owner, ClassFile.Use call) {

@@ -1,0 +1,134 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.cdi.CallOptions;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Roles;
+import io.muster.cdi.extension.model.Severity;
+import io.muster.cdi.extension.validation.CallChain.Site;
+import io.muster.codes.DeploymentWarnings;
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Initialized;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.ObservesAsync;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Warns of a method whose role does not suit its use of a replicated bean: it writes at startup (problem 1136), retries
+ * a write (1143), caches a read (1144), or answers the liveness probe (1145).
+ */
+record CallerRoleCheck(Class<?> type, Method method, String where, Problems problems) {
+    /** The events, qualifiers and annotations by which runtimes run code at startup. */
+    private static final Set<String> STARTS = Set.of(
+            "jakarta.enterprise.event.Startup",
+            "jakarta.ejb.Startup",
+            "io.quarkus.runtime.Startup",
+            "io.quarkus.runtime.StartupEvent",
+            "io.helidon.microprofile.cdi.RuntimeStart",
+            "org.jboss.weld.environment.se.events.ContainerInitialized",
+            "jakarta.servlet.ServletContextEvent");
+
+    private static final String SEED = ", so every node repeats it at every start, and deleted data returns. Create the"
+            + " first state in the constructor or a @PostConstruct method of the replicated bean" + Remedies.ACCEPT;
+
+    private static final String FAULT_TOLERANCE = "org.eclipse.microprofile.faulttolerance.";
+    private static final String STALE =
+            ". Each node has its own cache, which the writes of other nodes do not invalidate."
+                    + " Remove the annotation; for a fast read, use @Read(Consistency.LOCAL)" + Remedies.ACCEPT;
+
+    /** Checks a write or read of a replicated bean. */
+    void inBean(BeanEffects.Effect effect) {
+        if (effect.write() && runsAtStart(method.getDeclaringClass(), method)) {
+            problems.warning(DeploymentWarnings.WRITE_AT_START, where, "is a write that runs at startup" + SEED);
+        }
+        if (isCached()) {
+            problems.warning(DeploymentWarnings.CACHED_READ, where, "has a cached result" + STALE);
+        }
+    }
+
+    /** Checks a call of a replicated bean from another class. */
+    void inCaller(DataFlow flow, Trace.Call call) {
+        if (call.site().chain().reviewed()) {
+            return;
+        }
+        String callee = call.effect().where();
+        BiConsumer<String, String> warn = (code, text) -> problems.report(
+                Severity.WARNING, code, where, text, flow.sites().place(call.site()), code + where);
+        boolean repeatable = call.effect().write() && !hasKey(flow, call.site());
+        if (repeatable && runsAtStart(type, method)) {
+            warn.accept(DeploymentWarnings.WRITE_AT_START, "calls the write " + callee + " at startup" + SEED);
+        }
+        if (repeatable && has((FAULT_TOLERANCE + "Retry")::equals)) {
+            warn.accept(
+                    DeploymentWarnings.RETRIED_WRITE,
+                    "has @Retry and calls the write " + callee
+                            + ". Each attempt is a new write, so one request can be applied several times. Move"
+                            + " @Retry and @Timeout to the write, or call it inside CallOptions.key(key) with a key"
+                            + " that is a parameter of this method" + Remedies.ACCEPT);
+        }
+        if (isCached()) {
+            warn.accept(DeploymentWarnings.CACHED_READ, "caches the result of " + callee + STALE);
+        }
+        if (Roles.isLivenessCheck(type, method)) {
+            warn.accept(
+                    DeploymentWarnings.LIVENESS_NEEDS_QUORUM,
+                    "is a liveness check and calls " + callee
+                            + ", which can fail without a quorum, so the surviving nodes would be restarted. Replace"
+                            + " @Liveness by @Readiness" + Remedies.ACCEPT);
+        }
+    }
+
+    private boolean isCached() {
+        return has(name -> name.matches(".*[.$](CacheResult|annotation.Cacheable)"));
+    }
+
+    private boolean has(Predicate<String> annotation) {
+        return Stream.concat(Stream.of(method.getAnnotations()), Stream.of(type.getAnnotations()))
+                .anyMatch(each -> annotation.test(each.annotationType().getName()));
+    }
+
+    /** Returns whether a call is inside a block of {@link CallOptions}, in a method that sets an idempotency key. */
+    private static boolean hasKey(DataFlow flow, Site call) {
+        return call.path().stream().anyMatch(step -> {
+            List<Instruction> code = flow.sites().around(step);
+            return code.stream().anyMatch(each -> isOption(each, "key|optionalKey"))
+                    && isOption(code.get(step.index()), "run|call");
+        });
+    }
+
+    private static boolean isOption(Instruction instruction, String names) {
+        ClassFile.Use use = instruction.use();
+        return use != null
+                && use.owner().replace('/', '.').equals(CallOptions.class.getName())
+                && use.name().matches(names);
+    }
+
+    private static boolean runsAtStart(Class<?> type, Method method) {
+        return marksStart(method)
+                || (method.isAnnotationPresent(PostConstruct.class) && marksStart(type))
+                || Stream.of(method.getParameters())
+                        .filter(parameter ->
+                                isEvent(parameter) || method.getName().equals("contextInitialized"))
+                        .anyMatch(event -> marksStart(event)
+                                || STARTS.contains(event.getType().getName()));
+    }
+
+    static boolean isEvent(Parameter parameter) {
+        return parameter.isAnnotationPresent(Observes.class) || parameter.isAnnotationPresent(ObservesAsync.class);
+    }
+
+    private static boolean marksStart(AnnotatedElement element) {
+        return Stream.of(element.getAnnotations())
+                .anyMatch(each -> STARTS.contains(each.annotationType().getName())
+                        || (each instanceof Initialized scope && scope.value() == ApplicationScoped.class));
+    }
+}

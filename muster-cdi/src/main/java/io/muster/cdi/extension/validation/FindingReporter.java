@@ -1,0 +1,158 @@
+package io.muster.cdi.extension.validation;
+
+import io.muster.cdi.Write;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Severity;
+import io.muster.cdi.extension.validation.DataFlow.Findings;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
+import java.lang.reflect.Method;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Turns the findings of one write or read into problems.
+ *
+ * @param certain the severity of what certainly loses or forks data
+ */
+record FindingReporter(
+        MethodTable table, Method method, DataFlow flow, Findings findings, Severity certain, Problems problems) {
+    private static final String EVERY_NODE = "A write runs on every node, and again at a replay";
+
+    /** Reports the changes that a read makes or may make. */
+    void inRead() {
+        String where = table.where(method);
+        findings.changes()
+                .forEach((field, operation) -> problems.report(
+                        certain,
+                        DeploymentErrors.READ_CHANGES_STATE,
+                        where,
+                        CodeCheck.readWrites(table, method, "changes the contents of " + field + " by " + operation)
+                                + ", or change a copy",
+                        "",
+                        where + field));
+        // CodeCheck has refused the direct forms.
+        if (!problems.has(DeploymentErrors.READ_WRITES, where)) {
+            Stream.concat(
+                            flow.trace().assignedState.stream().map(field -> "stores to " + field),
+                            flow.trace().calledWrites.stream()
+                                    .map(write -> "calls the write "
+                                            + write.getDeclaringClass().getSimpleName() + "." + write.getName()))
+                    .forEach(what -> problems.report(
+                            certain, DeploymentErrors.READ_WRITES, where, CodeCheck.readWrites(table, method, what)));
+        }
+        for (Nondeterminism source : findings.sources()) {
+            if (source.kind() == Kind.UNKNOWN && source.field() == null) {
+                source.report(
+                        problems,
+                        Severity.WARNING,
+                        DeploymentWarnings.UNKNOWN_CALL,
+                        where,
+                        "is a read and passes state to " + source.what() + " in " + source.chain()
+                                + ", which may change one replica only. Pass a copy" + Remedies.ACCEPT);
+            }
+        }
+    }
+
+    /**
+     * Reports the inputs and effects of a write, and an exception that can follow a change.
+     *
+     * @param ownStorage whether the bean has snapshot methods, so that it may keep its state in files
+     */
+    void inWrite(LocalData data, boolean ownStorage) {
+        Set<String> reported = new HashSet<>();
+        List<Nondeterminism> sources = findings.sources().stream()
+                .filter(source -> !(ownStorage && (source.kind() == Kind.IO || source.kind() == Kind.FILES)))
+                .sorted(Comparator.comparing(source -> !findings.reached().containsKey(source)))
+                .toList();
+        for (Nondeterminism source : sources) {
+            String target = findings.reached().get(source);
+            boolean isCall = source.field() == null;
+            if (!reported.add(source.fix().cause())) {
+                continue;
+            }
+            if (isCall && source.kind().crossesBoundary()) {
+                reportCall(source);
+            } else if (target != null) {
+                boolean forks = source.kind().alwaysDiffers()
+                        || (isCall && source.kind() == Kind.IO)
+                        || data.forks(source, flow);
+                Severity severity = forks ? certain : Severity.WARNING;
+                String ofCall = severity == Severity.WARNING
+                        ? DeploymentWarnings.NONDETERMINISM
+                        : DeploymentErrors.NONDETERMINISTIC_STATE;
+                report(
+                        severity,
+                        isCall ? ofCall : DeploymentWarnings.LOCAL_DEPENDENCY,
+                        source,
+                        ", which can differ between replicas and affects " + target);
+            } else if (isCall && source.kind().alwaysReported() && reported.add(source.what())) {
+                report(
+                        Severity.WARNING,
+                        DeploymentWarnings.NONDETERMINISM,
+                        source,
+                        source.kind().alwaysDiffers()
+                                ? ", which can differ between replicas. The check cannot rule out that it affects the"
+                                        + " state or the result"
+                                : ". " + EVERY_NODE);
+            }
+        }
+        reportLateException();
+    }
+
+    private void reportCall(Nondeterminism source) {
+        if (source.kind() == Kind.REQUEST && problems.has(DeploymentErrors.OTHER_COMPONENT, table.where(method))) {
+            return;
+        }
+        switch (source.kind()) {
+            case REQUEST ->
+                report(
+                        certain,
+                        DeploymentErrors.REQUEST_IN_WRITE,
+                        source,
+                        ", but a write runs on every node, without the request or the thread of its caller");
+            case HTTP, SEND, SERVICE -> report(certain, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
+            case EVENT ->
+                report(
+                        Severity.WARNING,
+                        DeploymentWarnings.EVENT_IN_WRITE,
+                        source,
+                        ", so the event is fired on every node, and again at a replay");
+            default ->
+                report(
+                        Severity.WARNING,
+                        DeploymentWarnings.UNKNOWN_CALL,
+                        source,
+                        ". " + EVERY_NODE + ", so the call must have no effect and always give the same result");
+        }
+    }
+
+    private void report(Severity severity, String code, Nondeterminism source, String consequence) {
+        source.report(
+                problems,
+                severity,
+                code,
+                table.where(method),
+                "uses " + source.what() + " in " + source.chain() + consequence + ". "
+                        + source.fix().remedy() + Remedies.ACCEPT);
+    }
+
+    private void reportLateException() {
+        Write options = table.annotation(method, Write.class);
+        ChangeOrder.LateException late = findings.lateException();
+        if (late != null && table.isWrite(method) && (options == null || !options.rollback())) {
+            problems.report(
+                    Severity.WARNING,
+                    DeploymentWarnings.THROW_AFTER_CHANGE,
+                    table.where(method),
+                    late.text() + ". Unlike a transaction, a write keeps the changes before its exception. Check"
+                            + " before the first change, or use @Write(rollback = true)" + Remedies.ACCEPT,
+                    late.place(),
+                    table.where(method) + late);
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package io.muster.lite;
+
+import io.muster.cdi.CallOptions;
+import io.muster.cdi.Replicated;
+import jakarta.annotation.Priority;
+import jakarta.annotation.security.RolesAllowed;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.interceptor.AroundInvoke;
+import jakarta.interceptor.Interceptor;
+import jakarta.interceptor.InterceptorBinding;
+import jakarta.interceptor.InvocationContext;
+import jakarta.validation.Validator;
+import jakarta.validation.constraints.Positive;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.Map;
+import java.util.TreeMap;
+import org.eclipse.microprofile.faulttolerance.Retry;
+import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.Liveness;
+
+/** Beans for {@link BoundaryChecksTest} with interceptors and roles. The names say what the deployment must report. */
+@SuppressWarnings("UnusedVariable") // The mistakes are planted.
+final class GuardedBeans {
+    private GuardedBeans() {}
+
+    @InterceptorBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Locked {}
+
+    @InterceptorBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Wrapped {}
+
+    @InterceptorBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Limited {}
+
+    @Locked
+    @Interceptor
+    @Priority(2000)
+    public static class Denial {
+        static final ThreadLocal<String> USER = new ThreadLocal<>();
+
+        @AroundInvoke
+        Object deny(InvocationContext call) throws Exception {
+            if (USER.get() == null) {
+                throw new IllegalStateException("denied");
+            }
+            return call.proceed();
+        }
+    }
+
+    @Wrapped
+    @Interceptor
+    @Priority(2000)
+    public static class Wrapping {
+        @AroundInvoke
+        Object wrap(InvocationContext call) {
+            try {
+                return call.proceed();
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    @Limited
+    @Interceptor
+    @Priority(2000)
+    public static class Limit {
+        private int calls;
+
+        @AroundInvoke
+        Object limit(InvocationContext call) throws Exception {
+            return ++calls > 3 ? null : call.proceed();
+        }
+    }
+
+    @ApplicationScoped
+    public static class Safe {
+        private int cash = 100;
+
+        @Locked
+        @Replicated
+        public void empty() {
+            cash = 0;
+        }
+
+        @Wrapped
+        @Replicated
+        public void add() {
+            cash++;
+        }
+
+        @Replicated
+        public void deposit(@Positive int amount) {
+            cash += amount;
+        }
+
+        @RolesAllowed("manager")
+        @Replicated
+        public void halve() {
+            cash /= 2;
+        }
+
+        @Locked
+        public int cash() {
+            return cash;
+        }
+    }
+
+    @ApplicationScoped
+    public static class Fees {
+        @Produces
+        Validator validator;
+
+        @Locked
+        int secret() {
+            return 1;
+        }
+
+        @Wrapped
+        int flat() {
+            return 1;
+        }
+
+        @Limited
+        Integer rare() {
+            return 1;
+        }
+    }
+
+    @ApplicationScoped
+    public static class Teller {
+        @Inject
+        Safe safe;
+
+        @Inject
+        Fees fees;
+
+        @Replicated
+        public void errorSkipsGuard() {
+            safe.empty();
+        }
+
+        public int errorReadsPastGuard() {
+            return safe.cash();
+        }
+
+        @Replicated
+        public void errorSkipsConstraint(int amount) {
+            safe.deposit(amount);
+        }
+
+        @Replicated
+        public void quietHasConstraint(@Positive int amount) {
+            safe.deposit(amount);
+        }
+
+        @Replicated
+        public int errorGuardNeedsRequest() {
+            return fees.secret();
+        }
+
+        @Replicated
+        public void warningSkipsInterceptor() {
+            safe.add();
+        }
+
+        @Replicated
+        public Integer warningInterceptorWithState() {
+            return fees.rare();
+        }
+
+        @Replicated
+        public int quietPureInterceptor() {
+            return fees.flat();
+        }
+
+        @Locked
+        @Replicated
+        public void quietHasGuard() {
+            safe.empty();
+        }
+
+        @Locked
+        @Replicated
+        public void guarded() {}
+
+        @Replicated
+        public void quietAsInThisContainer() {
+            guarded();
+            safe.halve();
+        }
+    }
+
+    /** Follows the remedy for a skipped guard. */
+    @ApplicationScoped
+    public static class Manager {
+        @Inject
+        Safe safe;
+
+        @Locked
+        @Replicated
+        public void close() {
+            safe.empty();
+        }
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface CacheResult {}
+
+    public static class Basket {
+        int items;
+
+        @POST
+        public void add() {
+            items++;
+        }
+    }
+
+    @ApplicationScoped
+    public static class Baskets {
+        private final Map<String, Basket> baskets = new TreeMap<>();
+
+        @Replicated
+        public void open(String id) {
+            baskets.put(id, new Basket());
+        }
+
+        public Basket find(String id) {
+            return baskets.get(id);
+        }
+
+        @Path("a")
+        public Basket errorLocator() {
+            return baskets.get("a");
+        }
+
+        @Path("new")
+        public Basket quietLocator() {
+            return new Basket();
+        }
+
+        @CacheResult
+        public int warningCached() {
+            return baskets.size();
+        }
+    }
+
+    @Liveness
+    @ApplicationScoped
+    public static class Checkout {
+        @Inject
+        Baskets baskets;
+
+        @Path("a")
+        public Basket errorLocatorOfCaller() {
+            return baskets.find("a");
+        }
+
+        @Retry
+        public void warningRetries() {
+            baskets.open("a");
+        }
+
+        @Retry
+        public void quietRetriesWithKey(String key) {
+            CallOptions.key(key).run(() -> baskets.open("a"));
+        }
+
+        @Retry
+        public Basket quietRetriesRead() {
+            return baskets.find("a");
+        }
+
+        @CacheResult
+        public Basket warningCaches() {
+            return baskets.find("a");
+        }
+
+        public HealthCheckResponse warningProbe() {
+            return HealthCheckResponse.up("items " + baskets.find("a").items);
+        }
+    }
+}
