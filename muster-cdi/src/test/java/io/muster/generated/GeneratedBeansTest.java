@@ -26,6 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares generated beans with the same classes as plain objects. A program is refused, or it gives the same answers
- * on three nodes, also after a snapshot and a crash of all. One without a mistake gets no error and no warning.
+ * on three nodes, also after a snapshot and a crash of all. The answers include the denials and the effects so far.
+ * The checks are strict, and a program without a mistake gets no error and no warning.
  *
  * <p>{@code muster.beans.seed} and {@code muster.beans.count} select the programs. A failure keeps their sources.
  */
@@ -44,6 +47,7 @@ class GeneratedBeansTest {
     private static final int COUNT =
             Integer.getInteger("muster.beans.count", Boolean.getBoolean("muster.deep") ? 1_000 : 25);
     private static final int BATCH = 50;
+    private static final String CHECKS = "muster.checks.determinism";
     private static final String EXTENSIONS = "META-INF/services/" + Extension.class.getName();
 
     /** The calls as node and item, between a snapshot and crashes of all nodes. */
@@ -68,6 +72,16 @@ class GeneratedBeansTest {
 
     private final List<String> failures = new ArrayList<>();
     private boolean lite;
+
+    @BeforeAll
+    static void beStrict() {
+        System.setProperty(CHECKS, System.getProperty(CHECKS, "strict"));
+    }
+
+    @AfterAll
+    static void restore() {
+        System.clearProperty(CHECKS);
+    }
 
     @ParameterizedTest(name = "CDI Lite: {0}")
     @ValueSource(booleans = {false, true})
@@ -113,11 +127,18 @@ class GeneratedBeansTest {
                         .toString());
             }
         }
+        arguments.add(Files.writeString(directory.resolve("Library.java"), Collaborator.LIBRARY)
+                .toString());
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         assertEquals(
                 0,
                 ToolProvider.getSystemJavaCompiler().run(null, said, said, arguments.toArray(String[]::new)),
                 () -> said.toString(StandardCharsets.UTF_8));
+        if (!Files.exists(directory.resolve("library"))) {
+            Files.move(
+                    directory.resolve("vendor"),
+                    Files.createDirectory(directory.resolve("library")).resolve("vendor"));
+        }
         for (Program program : programs) {
             Files.move(
                     directory.resolve("shop/p" + program.seed()), home(program).resolve("shop/p" + program.seed()));
@@ -125,7 +146,8 @@ class GeneratedBeansTest {
     }
 
     private URLClassLoader load(List<Program> programs) throws IOException {
-        List<URL> homes = new ArrayList<>();
+        List<URL> homes =
+                new ArrayList<>(List.of(directory.resolve("library").toUri().toURL()));
         for (Program program : programs) {
             homes.add(home(program).toUri().toURL());
         }
@@ -193,7 +215,9 @@ class GeneratedBeansTest {
     private List<Transcript> replicated(List<Program> programs, ClassLoader loader) throws ClassNotFoundException {
         List<Class<?>> beans = new ArrayList<>();
         for (Program program : programs) {
-            for (String name : List.of("Caller", "Ids", "Passing", program.bean())) {
+            List<String> names = new ArrayList<>(List.of("Caller", "Ids", "Passing", program.bean()));
+            names.addAll(program.flow().collaborator().beans(program));
+            for (String name : names) {
                 beans.add(loader.loadClass(program.caller().replace("Caller", name)));
             }
         }

@@ -11,8 +11,8 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
     /** Where the write is declared, and how the caller reaches it. */
     record Shape(Hierarchy hierarchy, View view, Style style, String visibility, boolean overloaded) {}
 
-    /** Where the id of an item comes from, and how it reaches the state. */
-    record Flow(Source source, Way way) {}
+    /** Where the id of an item comes from, how it reaches the state, and what else the call uses. */
+    record Flow(Source source, Way way, Collaborator collaborator) {}
 
     enum Hierarchy {
         OWN,
@@ -127,6 +127,8 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
         HELPER_CALLS_WRITE,
         DEFAULT_CALLS_WRITE,
         CHANGED_RESULT,
+        RETURNED_RESULT,
+        COLLABORATOR_IN_WRITE,
         READ_ARGUMENT,
         IDENTITY
     }
@@ -140,8 +142,9 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
         Shape shape = new Shape(
                 pick(random, Hierarchy.values()), view, pick(random, Style.values()), visibility, random.nextBoolean());
         Mistake mistake =
-                switch (random.nextInt(6)) {
+                switch (random.nextInt(8)) {
                     case 0 -> Mistake.LOCAL_VALUE;
+                    case 3 -> Mistake.COLLABORATOR_IN_WRITE;
                     case 1, 2 -> pick(random, Mistake.values());
                     default -> Mistake.NONE;
                 };
@@ -149,7 +152,8 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
                 seed,
                 shape,
                 pick(random, Role.values()),
-                new Flow(pick(random, Source.values()), pick(random, Way.values())),
+                new Flow(
+                        pick(random, Source.values()), pick(random, Way.values()), pick(random, Collaborator.values())),
                 pick(random, Seeds.values()),
                 pick(random, Stored.values()),
                 mistake);

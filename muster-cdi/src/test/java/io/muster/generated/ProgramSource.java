@@ -26,6 +26,7 @@ record ProgramSource(Program program, boolean redeclares) {
         import java.time.*;
         import java.util.*;
         import java.util.function.*;
+            import vendor.Library.*;
         """;
 
     private static final String VALUES = """
@@ -82,7 +83,7 @@ record ProgramSource(Program program, boolean redeclares) {
         String base = modifiers + " class Base" + (isGeneric() ? "<K>" : "") + " {\n" + (own ? "" : members()) + "}\n";
         return Map.of(
                 "Caller",
-                file(caller() + VALUES),
+                file(caller() + VALUES + Collaborator.CLASSES),
                 "Base",
                 file(base),
                 "Api",
@@ -92,9 +93,16 @@ record ProgramSource(Program program, boolean redeclares) {
     }
 
     private String file(String text) {
+        Collaborator other = program.flow().collaborator();
+        boolean misplaced = has(Mistake.COLLABORATOR_IN_WRITE);
         Program.Source source = program.flow().source();
         return "package shop.p" + program.seed() + ";\n" + IMPORTS
-                + text.replace(
+                + text.replace("$field", other.field())
+                        .replace("$intoBean", other.injectInto("bean"))
+                        .replace("$intoCaller", other.injectInto("it"))
+                        .replace("$inWrite", when(misplaced, other.statement) + other.harmless)
+                        .replace("$inCaller", when(!misplaced, other.statement))
+                        .replace(
                                 "$id",
                                 "String.valueOf(" + (has(Mistake.LOCAL_VALUE) ? source.local : source.replicated) + ")")
                         .replace("$write", program.shape().style() == Style.METHOD ? "@Replicated" : "@Write")
@@ -154,10 +162,9 @@ record ProgramSource(Program program, boolean redeclares) {
         return """
             %s final Map<String, Item> items = new TreeMap<>();
             %s;
-            @Inject Ids ids;
+            @Inject Ids ids; $field
             $write $visible Item put(%s key, Item item) {
-                %s
-                %s %s
+                $inWrite %s %s %s
                 items.put(key.toString(), item);
                 return item;
             }
@@ -185,7 +192,9 @@ record ProgramSource(Program program, boolean redeclares) {
         return """
             public $Bean() { %s }
             @PostConstruct void fill() { %s }
-            static $Bean plain() { $Bean bean = new $Bean(); bean.ids = new Ids(); bean.fill(); return bean; }
+            static $Bean plain() {
+                    $Bean bean = new $Bean(); bean.ids = new Ids(); $intoBean bean.fill(); return bean;
+                }
             %s public void raise(String key) { items.get(key).raise(); }
             public Item find(String key) { return items.get(key); }
             """.formatted(
@@ -225,6 +234,7 @@ record ProgramSource(Program program, boolean redeclares) {
                     case HELPER_CALLS_WRITE -> "bean.again(name);";
                     case DEFAULT_CALLS_WRITE -> "api.again(name);";
                     case CHANGED_RESULT -> "bean.find(name).raise();";
+                    case RETURNED_RESULT -> "Item found = bean.find(name); found.raise(); answer += found;";
                     case READ_ARGUMENT -> "answer += item.id == null && item.tags.isEmpty();";
                     case IDENTITY -> "bean.remove(bean.find(name));";
                     default ->
@@ -237,10 +247,21 @@ record ProgramSource(Program program, boolean redeclares) {
                 @Inject $Bean bean;
                 @Inject Api<Item> api;
                 @Inject Event<Raised> events;
-                public static Caller plain() { Caller it = new Caller(); it.api = it.bean = $Bean.plain(); return it; }
-                @Override public String apply(String name) {
-                    if (name.isEmpty()) return bean.size() + bean.show();
-                    Item item = Item.of(name, null);
+                @Inject jakarta.enterprise.context.control.RequestContextController requests;
+                    $field
+                    public static Caller plain() {
+                        Caller it = new Caller(); it.api = it.bean = $Bean.plain(); $intoCaller return it;
+                    }
+                    @Override public String apply(String name) {
+                        Helpers.TENANT.set("red");
+                        if (requests != null) requests.activate();
+                        try { return serve(name); }
+                        finally { Helpers.TENANT.remove(); if (requests != null) requests.deactivate(); }
+                    }
+                    private String serve(String name) {
+                        if (name.isEmpty()) return bean.size() + bean.show() + Helpers.POST.sent;
+                        Item item = Item.of(name, null);
+                        $inCaller
                     String answer = String.valueOf(%s(name, item));
                     %s
                     return answer;
