@@ -26,8 +26,6 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,16 +71,6 @@ class GeneratedBeansTest {
     private final List<String> failures = new ArrayList<>();
     private boolean lite;
 
-    @BeforeAll
-    static void beStrict() {
-        System.setProperty(CHECKS, System.getProperty(CHECKS, "strict"));
-    }
-
-    @AfterAll
-    static void restore() {
-        System.clearProperty(CHECKS);
-    }
-
     @ParameterizedTest(name = "CDI Lite: {0}")
     @ValueSource(booleans = {false, true})
     void aProgramIsRefusedOrAnswersAsThePlainOne(boolean onLite) throws Exception {
@@ -90,6 +78,10 @@ class GeneratedBeansTest {
         Files.createDirectories(directory.resolve(EXTENSIONS).getParent());
         Files.writeString(
                 directory.resolve(EXTENSIONS), (lite ? LiteExtension.class : MusterExtension.class).getName());
+        Files.writeString(
+                Files.createDirectories(directory.resolve("library/META-INF"))
+                        .resolve("microprofile-config.properties"),
+                CHECKS + "=" + System.getProperty(CHECKS, "strict"));
         // Each front end gets other programs, unless a seed is given.
         long first = Long.getLong("muster.beans.seed", lite ? 1L + COUNT : 1);
         for (long from = first; from < first + COUNT; from += BATCH) {
@@ -134,10 +126,8 @@ class GeneratedBeansTest {
                 0,
                 ToolProvider.getSystemJavaCompiler().run(null, said, said, arguments.toArray(String[]::new)),
                 () -> said.toString(StandardCharsets.UTF_8));
-        if (!Files.exists(directory.resolve("library"))) {
-            Files.move(
-                    directory.resolve("vendor"),
-                    Files.createDirectory(directory.resolve("library")).resolve("vendor"));
+        if (!Files.exists(directory.resolve("library/vendor"))) {
+            Files.move(directory.resolve("vendor"), directory.resolve("library/vendor"));
         }
         for (Program program : programs) {
             Files.move(
