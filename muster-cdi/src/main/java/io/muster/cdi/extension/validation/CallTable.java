@@ -119,7 +119,8 @@ final class CallTable {
                     "java/lang/(Object|String|StringBuilder|StringBuffer|CharSequence|Appendable|Boolean|Byte"
                             + "|Character[\\w$]*|Short|Integer|Long|Float|Double|Number|Math|StrictMath|Enum|Record"
                             + "|Comparable|Iterable|AutoCloseable|Runnable|\\w*ThreadLocal|ScopedValue[\\w$]*)\\.",
-                    "java/lang/Class\\.(get\\w*Name|is\\w+|cast|getEnumConstants|getComponentType|desiredAssertion)",
+                    "java/lang/Class\\.(get\\w*Name|get\\w+[cC]lass\\(|is\\w+|cast|getEnumConstants"
+                            + "|getComponentType|desiredAssertion)",
                     "java/lang/(System\\.(arraycopy|lineSeparator)|Runtime\\.getRuntime|reflect/Array\\.)",
                     "java/(math|time|text|nio/charset)/",
                     "java/util/((function|stream|regex|zip|concurrent/(atomic|locks))/)?[\\w$]+\\.",
@@ -153,7 +154,7 @@ final class CallTable {
                     "com/google/common/(collect|hash|math|primitives|escape|html|xml)/",
                     "com/google/common/(io/BaseEncoding|net/UrlEscapers|base/(Preconditions|Verify|Strings|Joiner"
                             + "|Splitter|CharMatcher|CaseFormat|Ascii|Utf8|(More)?Objects|Optional|Enums"
-                            + "|Predicates?|Functions?|Converter))\\b",
+                            + "|Predicates?|Functions?|Supplier|Converter))\\b",
                     "org/apache/commons/lang3/(math/|tuple/|mutable/|builder/(Equals|HashCode|CompareTo)Builder\\."
                             + "|((String|Array|Object|Boolean|Char|Enum|RegEx)Utils|Strings|Validate|\\w*Range)\\.)",
                     "(com/fasterxml|tools)/jackson/(core|databind|datatype|module)/",

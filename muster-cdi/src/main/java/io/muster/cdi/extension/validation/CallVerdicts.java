@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class CallVerdicts {
     /** The safe types whose methods do whatever their implementation does. */
     private static final Pattern OPEN = Pattern.compile("(java\\.util\\.function|kotlin\\.jvm\\.functions)\\..*"
+            + "|com\\.google\\.common\\.base\\.(Function|Predicate|Supplier)"
             + "|java\\.[\\w.]+\\.(Runnable|Callable|Clock|InstantSource|Random|RandomGenerator|Appendable|Closeable"
             + "|AutoCloseable|Future|CompletableFuture|CompletionStage)");
 

@@ -131,6 +131,10 @@ final class StateReader {
         if (field.getType() != Object.class || !Modifier.isFinal(field.getModifiers())) {
             return false;
         }
+        if (field.getName().equals("$lock")) {
+            // Lombok's @Synchronized adds this field.
+            return true;
+        }
         Class<?> owner = field.getDeclaringClass();
         try {
             for (Constructor<?> constructor : owner.getDeclaredConstructors()) {
