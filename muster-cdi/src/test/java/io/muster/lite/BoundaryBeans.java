@@ -89,7 +89,7 @@ final class BoundaryBeans {
     @ApplicationScoped
     public static class Libraries {
         private static final ImmutableMap<String, Integer> FEES = ImmutableMap.of("eu", 1);
-        private static final Comparator<String> ORDER = Comparator.comparing(String::length);
+        private static final Comparator<String> ORDER = Comparator.comparingInt(String::length);
         private static final Predicate<String> WORD = Pattern.compile("\\w+").asPredicate();
         private static final List<Function<String, String>> STEPS = List.of(String::strip);
         private static final BitField LOW = new BitField(15);

@@ -73,12 +73,12 @@ class LocalValueCheckTest {
     void aRefusedDeploymentAlsoReportsTheseProblems() {
         List<String> refused = refusal(RELEASES, LocalValueBeans.Dated.class, LocalValueBeans.Dice.class);
         assertHas(refused, "MUSTER-1121 Dice.roll()");
-        assertHas(refused, "MUSTER-1121 Dated.fromNow()");
+        assertHas(refused, "MUSTER-1128 Dated.fromNow()");
     }
 
     @Test
     void aCalendarIsReportedUnlessItsTimeIsSet() {
-        assertEquals(List.of("Dated.fromNow"), places(refusal(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1121 "));
+        assertEquals(List.of("Dated.fromNow"), places(refusal(Map.of(), LocalValueBeans.Dated.class), "MUSTER-1128 "));
     }
 
     @Test

@@ -176,14 +176,13 @@ final class CallVerdicts {
             }
             for (HeapObject object : receiver.objects()) {
                 Class<?> exact = LibraryCode.exactClass(object);
-                boolean overrides = exact != null
+                if (exact != null
                         && type.isAssignableFrom(exact)
                         && listed(exact, use) != Kind.SAFE
                         && !inheritsSafe(exact, use)
                         && !flow.application().contains(exact)
                         && Classes.isOfJdk(type)
-                        && !use.name().equals("<init>");
-                if (overrides) {
+                        && !use.name().equals("<init>")) {
                     return read(exact, use, arguments);
                 }
                 if (isUnresolved(type, object)) {

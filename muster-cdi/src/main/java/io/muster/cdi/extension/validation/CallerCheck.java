@@ -87,7 +87,7 @@ final class CallerCheck {
         try {
             data.reportResult(
                     where, flow.analyzeCaller(method, type, effects), data.staticRecords(), certain, problems);
-            new CopyCheck(flow, method, where, certain, problems).run();
+            new CopyCheck(flow, where, certain, problems).run();
             new IdentityCheck(flow, where, certain, problems).inCaller();
             new LocatorCheck(flow, method, where, certain, problems).run();
         } catch (IOException | RuntimeException | LinkageError e) {

@@ -11,7 +11,6 @@ import io.muster.cdi.extension.validation.Trace.Call;
 import io.muster.cdi.extension.validation.Trace.Change;
 import io.muster.cdi.extension.validation.Trace.Purpose;
 import io.muster.codes.DeploymentErrors;
-import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -36,17 +35,17 @@ final class CopyCheck {
     private final Heap heap;
     private final Trace trace;
     private final Sites sites;
-    private final Method method;
+
     private final String where;
     private final Severity certain;
     private final Problems problems;
 
-    CopyCheck(DataFlow flow, Method method, String where, Severity certain, Problems problems) {
+    CopyCheck(DataFlow flow, String where, Severity certain, Problems problems) {
         this.flow = flow;
         this.heap = flow.heap();
         this.trace = flow.trace();
         this.sites = flow.sites();
-        this.method = method;
+
         this.where = where;
         this.certain = certain;
         this.problems = problems;

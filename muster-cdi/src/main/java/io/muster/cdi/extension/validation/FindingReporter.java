@@ -87,7 +87,7 @@ record FindingReporter(
                         : DeploymentErrors.NONDETERMINISTIC_STATE;
                 report(
                         severity,
-                        isCall ? ofCall : DeploymentWarnings.LOCAL_DEPENDENCY,
+                        isCall && source.kind() != Kind.CALENDAR ? ofCall : DeploymentWarnings.LOCAL_DEPENDENCY,
                         source,
                         ", which can differ between replicas and affects " + target);
             } else if (isCall && source.kind().alwaysReported() && reported.add(source.what())) {

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class Interceptions {
     private static final Pattern SECURITY = Pattern.compile("jakarta\\.annotation\\.security\\.(RolesAllowed|DenyAll)"
             + "|io\\.quarkus\\.security\\.(Authenticated|PermissionsAllowed)");
-    private static final Pattern HARMLESS = Pattern.compile(
-            ".*\\.(PermitAll|ActivateRequestContext|MethodValidated)"
-                    + "|io\\.quarkus\\.arc\\.Lock|io\\.(helidon|smallrye|quarkus)\\..*(metrics|micrometer|telemetry|tracing).*");
+    private static final Pattern HARMLESS =
+            Pattern.compile(".*\\.(PermitAll|ActivateRequestContext|MethodValidated)" + "|io\\.quarkus\\.arc\\.Lock"
+                    + "|io\\.(helidon|smallrye|quarkus)\\..*(metrics|micrometer|telemetry|tracing).*");
     private static final String CONTEXT = InvocationContext.class.getSimpleName() + ".";
 
     private final BeanContainer container;
