@@ -1,12 +1,11 @@
 package io.muster.lite;
 
-import java.util.Map;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static io.muster.lite.DeploymentMessages.assertEntry;
 import static io.muster.lite.DeploymentMessages.assertNamesHold;
 import static io.muster.lite.DeploymentMessages.deploy;
 import static io.muster.lite.DeploymentMessages.deployBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
 import io.muster.cdi.Container;
@@ -24,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

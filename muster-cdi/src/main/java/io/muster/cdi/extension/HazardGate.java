@@ -5,6 +5,7 @@ import io.muster.DeploymentRejectedException;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.codes.ConfigCodes;
+import io.muster.inspect.JoinWait;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -12,7 +13,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Keeps an application that loses or forks data from creating a cluster, while an existing cluster keeps starting.
+ * Keeps an application that loses or forks data from creating a cluster. In an existing cluster, the node compares the
+ * {@code BuildFindings} with those of the deployed build.
  *
  * <p>The node of such an application starts as with {@code muster.bootstrap.join=true}. It can open its own data,
  * restore a backup or join its peers. A refused node stores nothing, so its next start is refused too.
@@ -35,7 +37,7 @@ final class HazardGate {
         boolean mayCreate = !config.membership().join() && config.membership().votes();
         MusterNode node = hazards.isEmpty() || !mayCreate ? starter.apply(config) : join(config, hazards, starter);
         hazards.forEach(
-                hazard -> LOG.log(Level.WARNING, hazard + ". This node starts only because it creates no new cluster"));
+                hazard -> LOG.log(Level.WARNING, hazard + ". This is tolerated only if the cluster runs it already"));
         return node;
     }
 
@@ -71,8 +73,7 @@ final class HazardGate {
             Thread.currentThread().interrupt();
             return false;
         }
-        // A node that waits to restore a backup or to repair its log has data, and gives another reason.
-        return !String.valueOf(node.glance(group).reason()).contains("to join their cluster");
+        return !JoinWait.isIn(node.glance(group));
     }
 
     private static MusterConfig joining(MusterConfig config) {

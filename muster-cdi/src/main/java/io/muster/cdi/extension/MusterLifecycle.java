@@ -5,10 +5,12 @@ import io.muster.ClusterStatus;
 import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.model.Addon;
+import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.replica.BeanCode;
 import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
@@ -70,9 +72,9 @@ public final class MusterLifecycle {
     private volatile @Nullable CallRouter router;
     private volatile @Nullable StandIns standIns;
     private boolean destroyed;
-    private volatile List<String> hazards = List.of();
+    private volatile Problems checked = new Problems();
     private volatile CallMeters meters = CallMeters.NONE;
-    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Map.of());
+    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Map.of(), Map.of());
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     public MusterLifecycle(
@@ -113,7 +115,7 @@ public final class MusterLifecycle {
         }
         local = LocalValueCheck.check(deployment, container, problems);
         StorageLookup.check(container, problems);
-        hazards = problems.hazards();
+        checked = problems;
     }
 
     /** Adds the problems that need bean resolution to a deployment that fails before {@link #validate}. */
@@ -178,15 +180,9 @@ public final class MusterLifecycle {
         plain.recordLocalState(local);
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
-        List<String> found = new ArrayList<>(hazards);
+        List<String> found = new ArrayList<>(checked.hazards());
         deployment.byGroup().forEach((group, beans) -> {
-            BeanStateMachine machine = new BeanStateMachine(
-                    this,
-                    new CommandTable(group, beans),
-                    beans,
-                    plain,
-                    published.queue(group, container),
-                    new BeanCode(beans, container));
+            BeanStateMachine machine = machine(group, beans, plain, container);
             found.addAll(machine.hazards());
             machines.put(group, machine);
             handlers.put(group, machine);
@@ -198,7 +194,8 @@ public final class MusterLifecycle {
                 plain,
                 machines,
                 deployment.config().calls(),
-                ReadAnalysis.threadBoundReads(container));
+                ReadAnalysis.threadBoundReads(container),
+                local.contextUses());
         MusterNode node = HazardGate.start(
                 deployment.config(),
                 found,
@@ -226,6 +223,18 @@ public final class MusterLifecycle {
                         + deployment.beans().size() + " replicated beans in groups "
                         + deployment.byGroup().keySet() + ", and "
                         + node.groups().size() + " groups in all");
+    }
+
+    private BeanStateMachine machine(
+            String group, List<ReplicatedBean<?>> beans, ReplicaInstances plain, BeanManager container) {
+        BeanCode code = new BeanCode(beans, container);
+        BeanStateMachine machine = new BeanStateMachine(
+                this, new CommandTable(group, beans), beans, plain, published.queue(group, container), code);
+        List<String> errors = new ArrayList<>(checked.each(Severity.HAZARD));
+        errors.addAll(machine.hazards());
+        boolean lowers = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");
+        code.recordFindings(errors, lowers ? checked.each(Severity.WARNING) : List.of());
+        return machine;
     }
 
     /** Starts singletons, schedules and other background work of the services. */

@@ -58,6 +58,20 @@ final class BeanCluster implements AutoCloseable {
         nodes.put(node, Container.with(all, classes));
     }
 
+    /** Starts a client of the first node, under a number that no member has. */
+    void startClient(int node, Class<?>... classes) {
+        nodes.put(
+                node,
+                Container.with(
+                        Map.of(
+                                "muster.role",
+                                "client",
+                                "muster.peers",
+                                "n1=127.0.0.1:" + ports.getFirst().number()),
+                        classes));
+        awaitReady(node);
+    }
+
     void stop(int node) {
         Container running = nodes.remove(node);
         if (running != null) {

@@ -3,6 +3,7 @@ package io.muster.node.bootstrap;
 import io.muster.MusterConfig;
 import io.muster.codes.ConfigCodes;
 import io.muster.discovery.Discovery;
+import io.muster.inspect.JoinWait;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
 import io.muster.transport.PeerAddress;
@@ -224,7 +225,7 @@ public final class ClusterFormation implements StartupPhase {
         String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
         String refused = policy.rejections();
         if (joins) {
-            return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
+            return JoinWait.reason(open.isEmpty() ? "waiting for a cluster at " + listed : open) + refused;
         }
         if (!policy.offers() && !restoring().isEmpty()) {
             return "waiting for " + restoring() + " to restore a backup" + (open.isEmpty() ? "" : "; " + open);

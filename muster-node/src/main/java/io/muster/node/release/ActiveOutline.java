@@ -25,7 +25,7 @@ final class ActiveOutline {
      * The result of comparing this build with a release.
      *
      * @param outline the release's outline, or null if no member that was asked has one
-     * @param misread why this build would misread the release's state, or null
+     * @param misread why this build would misread or damage the release's state, or null
      * @param conflict why calls would fail while both builds run, or null
      * @param conflictIfLarge like {@code conflict}, but for a state that is too large to be copied for a read
      */
@@ -98,10 +98,11 @@ final class ActiveOutline {
 
     private void compare(CodeOutline mine, long release, CodeOutline active) {
         group.state().release().code().onActive(active);
+        List<String> added = file.newErrors(group.id(), mine, active);
         known = new Known(
                 release,
                 active,
-                mine.misreadState(active),
+                added.isEmpty() ? mine.misreadState(active) : "it adds a mistake: " + added.getFirst(),
                 mine.conflictWith(active, true),
                 mine.conflictWith(active, false));
     }

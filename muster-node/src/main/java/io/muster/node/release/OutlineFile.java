@@ -10,6 +10,8 @@ import io.muster.log.LogDevice;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.NodeStorage;
 import io.muster.record.RecordFormat;
+import io.muster.release.BuildFindings;
+import io.muster.release.CodeOutline;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -17,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry with the negated number of a release holds its label in UTF-8, instead of an outline. The entry with
  * that number plus 2^48 holds the fingerprint of a release that has no label, and the process that
- * recorded it, as two int64.
+ * recorded it, as two int64. The empty entry with that number plus 2^49 marks a release that has been active.
  *
  * <p>A missing or damaged file counts as empty, and the earlier builds are then unknown.
  */
@@ -45,8 +48,9 @@ public final class OutlineFile {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final String NAME = "code-outlines";
     private static final int BYTES_MAX = 64 << 20;
-    private static final int OUTLINES_MAX = 16;
+    private static final int OUTLINES_MAX = 24;
     private static final long FINGERPRINT = 1L << 48;
+    private static final long WAS_ACTIVE = 2 * FINGERPRINT;
 
     private static final class Group {
         private final SequencedMap<Long, byte[]> outlines = new LinkedHashMap<>();
@@ -167,6 +171,21 @@ public final class OutlineFile {
         }
     }
 
+    /** Returns the errors that a build adds to the deployed one. A rollback adds none, and an old record shows none. */
+    synchronized List<String> newErrors(int group, CodeOutline build, CodeOutline deployed) {
+        BuildFindings own = BuildFindings.of(build).orElse(null);
+        if (own == null || own.errors().isEmpty()) {
+            return List.of();
+        }
+        boolean rollsBack = of(group).outlines.entrySet().stream()
+                .filter(entry -> entry.getKey() > 0 && get(group, entry.getKey() + WAS_ACTIVE) != null)
+                .flatMap(entry -> BuildFindings.of(CodeOutline.decode(entry.getValue())).stream())
+                .anyMatch(earlier -> earlier.files() == own.files());
+        return rollsBack
+                ? List.of()
+                : BuildFindings.of(deployed).map(own::addedSince).orElse(List.of());
+    }
+
     /** Adds an outline, which is durable after the next {@link #save}. */
     synchronized void put(int group, long release, byte[] outline) {
         Group known = of(group);
@@ -188,6 +207,9 @@ public final class OutlineFile {
     /** Records the active release of a group. */
     synchronized void onActive(int group, long release) {
         if (of(group).active != release) {
+            if (of(group).active != 0) {
+                put(group, of(group).active + WAS_ACTIVE, new byte[0]);
+            }
             of(group).active = release;
             save();
         }

@@ -13,6 +13,7 @@ import io.muster.node.state.NoLocalStateException;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
 import io.muster.release.PortableQuery;
+import io.muster.release.PortableQuery.ContextUse;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the reads of a standby or a client to a replica, which runs them with the active release's code. A read that
- * cannot be sent, or that the active release does not know, runs on this node with a copy of the state. Thread-safe.
+ * uses its caller's context, cannot be sent, or is unknown to the active release runs on the caller's thread, with a
+ * copy of the state. Thread-safe.
  *
  * @param ended tells whether the node has stopped or halted
  */
@@ -207,6 +209,8 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
 
         private int used;
         private boolean open;
+        private @Nullable ContextUse context;
+        private boolean lacksCopy;
 
         /** The size of the query if it is too large to be sent, or 0. */
         private int unsentBytes;
@@ -231,12 +235,39 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
         <T extends @Nullable Object> T run(Supplier<T> query, LongConsumer onIndex)
                 throws Unanswered, InterruptedException {
             if (query instanceof PortableQuery<T> portable) {
+                // An attempt that resumes this call must repeat its requests.
+                context = context == null ? portable.contextUse() : context;
+                if (context != ContextUse.NONE) {
+                    try {
+                        return runOnCopy(query, onIndex);
+                    } catch (MusterException e) {
+                        if (!lacksCopy || context == ContextUse.CERTAIN) {
+                            throw e;
+                        }
+                        portable.onNoCopy();
+                    }
+                }
                 Answer answer = ask(portable);
                 if (answer != null) {
                     onIndex.accept(answer.index);
                     return portable.decode(answer.bytes);
                 }
             }
+            return runOnCopy(query, onIndex);
+        }
+
+        private MusterException cannotCopy(String why) {
+            lacksCopy = true;
+            return group.cannotRun(
+                    context == ContextUse.CERTAIN
+                            ? why
+                                    + ". The read uses the request or the thread of its caller; if it takes those values as"
+                                    + " arguments, it needs no copy"
+                            : why);
+        }
+
+        private <T extends @Nullable Object> T runOnCopy(Supplier<T> query, LongConsumer onIndex)
+                throws Unanswered, InterruptedException {
             Answer copy = Objects.requireNonNull(ask(STATE));
             boolean[] loaded = {false};
             try {
@@ -248,7 +279,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
             } catch (UncheckedIOException e) {
                 throw loaded[0]
                         ? e
-                        : group.cannotRun("this release cannot load it: "
+                        : cannotCopy("this release cannot load it: "
                                 + Objects.requireNonNullElse(e.getCause(), e).getMessage());
             }
         }
@@ -286,7 +317,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
 
         private MusterException refusal(String why) {
             if (unsentBytes == 0) {
-                return group.cannotRun(why);
+                return cannotCopy(why);
             }
             String size = "the query has " + unsentBytes + " bytes, and at most " + QUERY_BYTES_MAX
                     + " can be sent to another node";

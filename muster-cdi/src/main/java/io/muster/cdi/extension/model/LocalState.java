@@ -1,17 +1,23 @@
 package io.muster.cdi.extension.model;
 
+import io.muster.release.PortableQuery.ContextUse;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The fields that writes change and that no snapshot contains.
+ * What the beans use of their own node, and no snapshot contains.
  *
  * @param caches for each replicated class, its transient fields that reads fill and writes invalidate
  * @param outsideBuffers for a class with a batch hook, the name of a field of another class that writes fill and the
  *     hook changes
  * @param seeds for each replicated class, the warnings about first values that apply if its cluster has no releases
+ * @param contextUses the reads that use or may use the request or the thread of their caller
  */
 public record LocalState(
-        Map<Class<?>, Set<Field>> caches, Map<Class<?>, String> outsideBuffers, Map<Class<?>, List<String>> seeds) {}
+        Map<Class<?>, Set<Field>> caches,
+        Map<Class<?>, String> outsideBuffers,
+        Map<Class<?>, List<String>> seeds,
+        Map<Method, ContextUse> contextUses) {}

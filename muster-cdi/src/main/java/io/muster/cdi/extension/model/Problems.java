@@ -122,7 +122,15 @@ public final class Problems {
         return entries(Set.of(Severity.WARNING));
     }
 
-    /** Returns the problems that stop only the creation of a cluster. */
+    /** Returns the problems of one severity, without merging those of one cause. */
+    public List<String> each(Severity severity) {
+        return found.stream()
+                .filter(problem -> problem.severity() == severity)
+                .map(DeploymentProblem::toString)
+                .toList();
+    }
+
+    /** Returns the problems that stop a deployment unless the cluster runs them already. */
     public List<String> hazards() {
         return entries(Set.of(Severity.HAZARD));
     }

@@ -5,8 +5,8 @@ public enum Severity {
     /** The problem is only logged. */
     WARNING,
     /**
-     * The code loses or forks data, but an earlier version of Muster deployed it. It must not create a cluster. An
-     * existing cluster keeps starting, and lists the problem.
+     * The code loses or forks data. That stops the deployment, unless the cluster runs that mistake already. It is
+     * then listed as a problem.
      */
     HAZARD,
     /** The problem stops the deployment. */

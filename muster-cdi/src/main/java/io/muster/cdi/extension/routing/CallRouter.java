@@ -26,8 +26,10 @@ import io.muster.cdi.result.ResultForms;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codes.DeploymentErrors;
+import io.muster.codes.DeploymentWarnings;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
+import io.muster.release.PortableQuery.ContextUse;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -37,6 +39,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
@@ -59,13 +62,17 @@ public final class CallRouter {
     /** Tells whether a read of a bean may depend on the caller's thread. */
     private final BiPredicate<ReplicatedBean<?>, Method> threadBound;
 
+    private final Map<Method, ContextUse> contextUses;
+
     public CallRouter(
             Object identity,
             Supplier<MusterNode> node,
             ReplicaInstances instances,
             Map<String, BeanStateMachine> machines,
             MusterConfig.Calls defaults,
-            BiPredicate<ReplicatedBean<?>, Method> threadBound) {
+            BiPredicate<ReplicatedBean<?>, Method> threadBound,
+            Map<Method, ContextUse> contextUses) {
+        this.contextUses = new ConcurrentHashMap<>(contextUses);
         this.identity = identity;
         this.node = node;
         this.instances = instances;
@@ -302,13 +309,18 @@ public final class CallRouter {
             }
         }
         CompletableFuture<Object> stage = new CompletableFuture<>();
-        Thread.ofVirtual().name("muster-read").start(() -> {
+        Runnable read = () -> {
             try {
                 stage.complete(group.read(options, query).open());
             } catch (Throwable e) {
                 stage.completeExceptionally(e);
             }
-        });
+        };
+        if (query.contextUse() == ContextUse.NONE) {
+            Thread.ofVirtual().name("muster-read").start(read);
+        } else {
+            read.run();
+        }
         return stage;
     }
 
@@ -363,6 +375,25 @@ public final class CallRouter {
         @Override
         public boolean usesCallersThread() {
             return threadBound.test(bean, code);
+        }
+
+        @Override
+        public ContextUse contextUse() {
+            return contextUses.getOrDefault(code, ContextUse.NONE);
+        }
+
+        @Override
+        public void onNoCopy() {
+            // Each further attempt would encode a part of a large state in vain.
+            if (contextUses.remove(code) != null) {
+                System.getLogger("io.muster.cdi")
+                        .log(
+                                System.Logger.Level.WARNING,
+                                DeploymentWarnings.UNKNOWN_CALL + " " + method.where()
+                                        + " calls code that may use the request of its caller. This node cannot copy the state,"
+                                        + " so the read runs on another node, without that request. Pass such values as"
+                                        + " arguments, or annotate the read with @DeterminismReviewed(\"why\")");
+            }
         }
 
         @Override

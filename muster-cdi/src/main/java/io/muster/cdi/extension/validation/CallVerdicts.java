@@ -11,6 +11,7 @@ import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.LibraryCode.Summary;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
+import io.muster.release.PortableQuery.ContextUse;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.inject.Provider;
 import java.io.IOException;
@@ -61,6 +62,9 @@ final class CallVerdicts {
     /** Returns the input of a call that is known not to be safe, or empty if its code decides. */
     Optional<Value> ofListed(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments) {
         Value receiver = receiver(use, arguments);
+        if (flow.role() == DataFlow.Role.READ) {
+            return inRead(context, owner, use, arguments);
+        }
         if (flow.role() == DataFlow.Role.WRITE) {
             threadLocals.onCall(context, owner, use, receiver);
             for (HeapObject object : receiver.objects()) {
@@ -86,6 +90,19 @@ final class CallVerdicts {
             return Optional.empty();
         }
         return Optional.of(flow.source(context, kind, name(owner, use), Remedies.remedy(kind, owner, use)));
+    }
+
+    /** Traces a read's use of its caller's context. The value of a thread may be only logged, so it is followed. */
+    private Optional<Value> inRead(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments) {
+        Value receiver = receiver(use, arguments);
+        Kind kind = kind(context, owner, use, arguments);
+        if (kind == Kind.REQUEST || receiver.has(HeapObject.Scoped.class)) {
+            flow.trace().usesContext(ContextUse.CERTAIN);
+        } else if (kind == Kind.THREAD_LOCAL && threadLocals.verdict(context, receiver) != Kind.SAFE) {
+            flow.trace().usesContext(context.site().chain().reviewed() ? ContextUse.CERTAIN : ContextUse.POSSIBLE);
+            return Optional.of(flow.source(context, kind, name(owner, use), kind.remedy()));
+        }
+        return kind == Kind.SAFE || kind.crossesBoundary() ? Optional.empty() : Optional.of(Value.NONE);
     }
 
     private Kind kind(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments) {
@@ -137,6 +154,14 @@ final class CallVerdicts {
                 .anyMatch(source -> source.field() == null
                         ? source.kind().crossesBoundary() || source.kind().alwaysReported()
                         : source.what().startsWith("the injected"));
+        if (reads
+                && !flow.application().libraries()
+                && !context.site().chain().reviewed()
+                && !covered
+                && summary(type, use, arguments, false).doubt() != null
+                && !Classes.isOfMuster(type)) {
+            flow.trace().usesContext(ContextUse.POSSIBLE);
+        }
         if (flow.role() == DataFlow.Role.OUTSIDE
                 || context.site().chain().reviewed()
                 || (reads && arguments.stream().noneMatch(each -> exposesState(context, each)))) {
@@ -147,7 +172,7 @@ final class CallVerdicts {
                         .noneMatch(object -> object instanceof HeapObject.Shared)) {
             return Value.NONE;
         }
-        Summary summary = summary(type, use, arguments);
+        Summary summary = summary(type, use, arguments, reads);
         if (summary.doubt() != null) {
             return unknown(context, name(type, use) + " (" + summary.doubt() + ")");
         }
@@ -164,7 +189,8 @@ final class CallVerdicts {
         return declared == null ? Value.NONE : results;
     }
 
-    private Summary summary(Class<?> type, ClassFile.Use use, List<Value> arguments) throws IOException {
+    private Summary summary(Class<?> type, ClassFile.Use use, List<Value> arguments, boolean inRead)
+            throws IOException {
         Value receiver = receiver(use, arguments);
         if (listed(type, use) == Kind.SAFE || listed(type, use) == Kind.THREAD_LOCAL) {
             // The fields of the objects that a library gets are unknown.
@@ -183,7 +209,7 @@ final class CallVerdicts {
                         && !flow.application().contains(exact)
                         && Classes.isOfJdk(type)
                         && !use.name().equals("<init>")) {
-                    return read(exact, use, arguments);
+                    return read(exact, use, arguments, inRead);
                 }
                 if (isUnresolved(type, object)) {
                     return new Summary(LibraryCode.UNRESOLVED);
@@ -191,10 +217,10 @@ final class CallVerdicts {
             }
             return Summary.SAFE;
         }
-        return inheritsSafe(type, use) ? Summary.SAFE : read(type, use, arguments);
+        return inheritsSafe(type, use) ? Summary.SAFE : read(type, use, arguments, inRead);
     }
 
-    private Summary read(Class<?> type, ClassFile.Use use, List<Value> arguments) throws IOException {
+    private Summary read(Class<?> type, ClassFile.Use use, List<Value> arguments, boolean inRead) throws IOException {
         if (Classes.isOfJdk(type) || Classes.isOfMuster(type)) {
             return new Summary("it is not listed as safe");
         }
@@ -218,7 +244,7 @@ final class CallVerdicts {
         }
         Set<HeapObject> results = new LinkedHashSet<>();
         for (Class<?> target : targets) {
-            Summary summary = local.libraries().of(target, use, arguments, flow.role() == DataFlow.Role.READ);
+            Summary summary = local.libraries().of(target, use, arguments, inRead);
             if (summary.doubt() != null) {
                 return summary;
             }

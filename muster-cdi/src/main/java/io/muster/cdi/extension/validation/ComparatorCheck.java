@@ -49,7 +49,7 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Prob
                             where,
                             "puts a collection with a custom comparator into " + field.id()
                                     + ", so every snapshot would fail. Let its elements implement Comparable, or wrap"
-                                    + " it in a class whose field initializer creates it" + FlowCheck.ACCEPT,
+                                    + " it in a class whose field initializer creates it" + Remedies.ACCEPT,
                             flow.sites().place(made.site()),
                             "comparator at " + Sites.id(made.site()));
                 }

@@ -10,6 +10,7 @@ import io.muster.cdi.extension.validation.Interceptions.Behavior;
 import io.muster.cdi.extension.validation.Trace.BeanCall;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
+import io.muster.release.PortableQuery.ContextUse;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.inject.Inject;
 import java.lang.annotation.Annotation;
@@ -52,6 +53,13 @@ record GuardCheck(Interceptions container, Severity certain, Problems problems) 
                     checkSkipped(outer, flow, call, reporter);
                 } else if (flow.role() == DataFlow.Role.WRITE) {
                     checkRunning(flow, call, reporter);
+                } else {
+                    List<Annotation> bindings = container.bindings(call.bean(), call.method());
+                    bindings.stream()
+                            .flatMap(binding -> container.behavior(binding, bindings, flow.application()).stream())
+                            .filter(behavior -> behavior.needsRequest() || behavior.doubt() != null)
+                            .forEach(behavior -> flow.trace()
+                                    .usesContext(behavior.needsRequest() ? ContextUse.CERTAIN : ContextUse.POSSIBLE));
                 }
             }
         }

@@ -13,6 +13,7 @@ import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codes.DeploymentWarnings;
+import io.muster.release.PortableQuery.ContextUse;
 import io.muster.release.ReleaseKey;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.spi.BeanContainer;
@@ -22,6 +23,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -109,7 +112,32 @@ public final class LocalValueCheck {
         }
         Map<Class<?>, List<String>> seeds = new HashMap<>();
         checks.forEach(check -> seeds.put(check.bean.javaClass(), check.seedsWithoutReleases()));
-        return new LocalState(caches, buffers, seeds);
+        Map<Method, ContextUse> contextUses = new HashMap<>();
+        checks.forEach(check -> check.addContextUses(contextUses));
+        return new LocalState(caches, buffers, seeds, contextUses);
+    }
+
+    /** Adds the reads, and the helpers that run as reads. Two beans may inherit one method. */
+    private void addContextUses(Map<Method, ContextUse> uses) {
+        for (BeanMethod routed : bean.methods()) {
+            if (routed instanceof BeanMethod.ReadMethod) {
+                Method read = routed.invoker().method();
+                uses.merge(read, contextUse(read), BinaryOperator.maxBy(Comparator.naturalOrder()));
+            }
+        }
+    }
+
+    private ContextUse contextUse(Method read) {
+        try {
+            Analysis known = analyses.get(read);
+            DataFlow flow = known == null ? local.flow(DataFlow.Role.READ) : known.flow();
+            Findings findings = known == null ? flow.analyze(read) : known.findings();
+            return findings.reached().keySet().stream().anyMatch(source -> source.kind() == Kind.THREAD_LOCAL)
+                    ? ContextUse.CERTAIN
+                    : flow.trace().contextUse;
+        } catch (IOException | RuntimeException | LinkageError e) {
+            return ContextUse.POSSIBLE;
+        }
     }
 
     /** Returns a field outside the replicated beans that both a write of the group and this bean's hook change. */

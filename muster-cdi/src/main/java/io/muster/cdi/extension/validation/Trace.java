@@ -1,7 +1,9 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.validation.CallChain.Site;
+import io.muster.release.PortableQuery.ContextUse;
 import java.lang.reflect.Method;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -60,6 +62,9 @@ final class Trace {
     /** The state fields that the code assigns. */
     final Set<String> assignedState = new LinkedHashSet<>();
 
+    /** Whether a read uses the request or the thread of its caller. */
+    ContextUse contextUse = ContextUse.NONE;
+
     /** The writes that a read calls. */
     final Set<Method> calledWrites = new LinkedHashSet<>();
 
@@ -69,6 +74,10 @@ final class Trace {
     final Set<Use> uses = new LinkedHashSet<>();
     final Set<Comparison> comparisons = new LinkedHashSet<>();
     final Set<Call> calls = new LinkedHashSet<>();
+
+    void usesContext(ContextUse use) {
+        contextUse = Collections.max(List.of(contextUse, use));
+    }
 
     void use(Site site, Value value, Purpose purpose) {
         if (!value.objects().isEmpty()) {
