@@ -61,10 +61,25 @@
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-smallrye-health</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.quarkus</groupId>
+      <artifactId>quarkus-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
 #else
     <dependency>
       <groupId>io.helidon.microprofile.bundles</groupId>
       <artifactId>helidon-microprofile</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.helidon.microprofile.testing</groupId>
+      <artifactId>helidon-microprofile-testing-junit5</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>test</scope>
     </dependency>
 #end
   </dependencies>
@@ -83,6 +98,15 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>@surefire-plugin.version@</version>
+#if($quarkus)
+        <configuration>
+          <systemPropertyVariables>
+            <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
+            <!-- The local cluster uses the default port of tests. -->
+            <quarkus.http.test-port>0</quarkus.http.test-port>
+          </systemPropertyVariables>
+        </configuration>
+#end
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -10,15 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface PortableQuery<T extends @Nullable Object> extends Supplier<T> {
 
-    /** Whether a query uses the request or the thread of its caller. */
-    enum ContextUse {
-        NONE,
-        /** The query runs on a copy of the state if there can be one, and otherwise on another node. */
-        POSSIBLE,
-        /** The query runs on a copy of the state, or fails. */
-        CERTAIN
-    }
-
     /** Returns what decides where a standby or a client runs this query. */
     default ContextUse contextUse() {
         return ContextUse.NONE;

@@ -382,6 +382,13 @@ public final class Sim implements AutoCloseable {
     void finish() {
         advance(LAST_ENTRIES);
         check();
+        List<String> observed = machines.values().stream()
+                .flatMap(machine -> machine.failures().stream())
+                .distinct()
+                .toList();
+        if (!observed.isEmpty()) {
+            throw new AssertionError(String.join("\n", observed));
+        }
     }
 
     /** Sets a limit on the virtual time of the simulation. A test that waits or advances time beyond it fails. */

@@ -14,9 +14,11 @@ import io.muster.cdi.extension.routing.CallRouter;
 import io.muster.cdi.extension.routing.CallerContext;
 import io.muster.cdi.extension.routing.WriteInvocation;
 import io.muster.codes.DeploymentErrors;
+import io.muster.inspect.TestFindings;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.interceptor.InvocationContext;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * of its calls, unless a client proxy lies between the two.
  */
 @ApplicationScoped
-public class CallDispatcher {
+public class CallDispatcher implements TestFindings {
     private final MusterLifecycle lifecycle;
 
     /** For the client proxy. */
@@ -39,6 +41,11 @@ public class CallDispatcher {
     @Inject
     CallDispatcher(MusterLifecycle lifecycle) {
         this.lifecycle = lifecycle;
+    }
+
+    @Override
+    public List<String> failures() {
+        return lifecycle.testFailures();
     }
 
     /** Runs a call. The method is public, because the client proxy has that effect only on public methods. */

@@ -13,6 +13,7 @@ import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.replica.BeanCode;
 import io.muster.cdi.extension.replica.BeanStateMachine;
+import io.muster.cdi.extension.replica.CallObserver;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.InjectionTargets;
 import io.muster.cdi.extension.replica.ReplicaInstances;
@@ -39,6 +40,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,7 @@ public final class MusterLifecycle {
     private volatile @Nullable ReplicaInstances instances;
     private volatile @Nullable MusterNode running;
     private volatile @Nullable CallRouter router;
+    private volatile @Nullable CallObserver observer;
     private volatile @Nullable StandIns standIns;
     private boolean destroyed;
     private volatile Problems checked = new Problems();
@@ -135,6 +138,11 @@ public final class MusterLifecycle {
         meters = measuring;
     }
 
+    List<String> testFailures() {
+        CallObserver calls = observer;
+        return calls == null ? List.of() : calls.failures();
+    }
+
     CallMeters meters() {
         return meters;
     }
@@ -178,6 +186,8 @@ public final class MusterLifecycle {
         instances = plain;
         plain.inject();
         plain.recordLocalState(local);
+        CallObserver calls = CallObserver.of(deployment, plain);
+        observer = calls;
         Map<String, CommandHandler> handlers = new LinkedHashMap<>();
         Map<String, BeanStateMachine> machines = new HashMap<>();
         List<String> found = new ArrayList<>(checked.hazards());
@@ -209,7 +219,9 @@ public final class MusterLifecycle {
         try {
             node.listen(events);
             services.attach(node, container);
-            services.listProblems(found);
+            services.listProblems(() -> calls == null
+                    ? found
+                    : Stream.concat(found.stream(), calls.findings().stream()).toList());
             published.start(node.host());
         } catch (RuntimeException | Error e) {
             events.discard();
@@ -230,6 +242,7 @@ public final class MusterLifecycle {
         BeanCode code = new BeanCode(beans, container);
         BeanStateMachine machine = new BeanStateMachine(
                 this, new CommandTable(group, beans), beans, plain, published.queue(group, container), code);
+        machine.observeWith(observer);
         List<String> errors = new ArrayList<>(checked.each(Severity.HAZARD));
         errors.addAll(machine.hazards());
         boolean lowers = deployment.config().get(CdiKeys.CHECKS_DETERMINISM).equals("warn");

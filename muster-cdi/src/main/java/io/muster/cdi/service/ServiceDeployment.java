@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The services that one application uses, found by reflection on its classes, and their life cycle. */
@@ -175,14 +176,14 @@ public final class ServiceDeployment implements Addon.Deployed {
     }
 
     @Override
-    public void listProblems(List<String> messages) {
+    public void listProblems(Supplier<List<String>> messages) {
         MusterNode node = services.node();
-        if (!messages.isEmpty() && !node.config().client()) {
+        if (!node.config().client()) {
             // The subject keeps messages with one code apart.
-            List<Problem> listed = messages.stream()
+            Supplier<List<Problem>> listed = () -> messages.get().stream()
                     .map(message -> ProblemKind.NODE_WARNING.onNode(node.id(), message.split("[ :]", 3)[1], message))
                     .toList();
-            services.unwrap(ProblemMonitor.class).add(findings -> findings.addOwn("deployment", () -> listed));
+            services.unwrap(ProblemMonitor.class).add(findings -> findings.addOwn("deployment", listed));
         }
     }
 

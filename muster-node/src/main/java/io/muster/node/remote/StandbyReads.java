@@ -12,8 +12,8 @@ import io.muster.node.client.ReadRouter;
 import io.muster.node.state.NoLocalStateException;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
+import io.muster.release.ContextUse;
 import io.muster.release.PortableQuery;
-import io.muster.release.PortableQuery.ContextUse;
 import java.io.ByteArrayOutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -261,7 +261,8 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
             return group.cannotRun(
                     context == ContextUse.CERTAIN
                             ? why
-                                    + ". The read uses the request or the thread of its caller; if it takes those values as"
+                                    + ". The read uses the request or the thread of its caller;"
+                                    + " if it takes those values as"
                                     + " arguments, it needs no copy"
                             : why);
         }

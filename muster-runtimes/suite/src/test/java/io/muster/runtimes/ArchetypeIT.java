@@ -1,6 +1,7 @@
 package io.muster.runtimes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
@@ -80,6 +81,18 @@ class ArchetypeIT {
         assertEquals(
                 Answer.NOT_SENT,
                 new NodeClient(base + 3, TIMEOUT).get("/stock/A1").code());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"helidon", "quarkus"})
+    void theBuildOfANewProjectFailsAtAWarning(String runtime) throws Exception {
+        Path project = generate(runtime, runtime + "-checked");
+        run(project, "mvn", "-B", "test");
+        Path bean = project.resolve("src/main/java/shop/Stock.java");
+        Files.writeString(bean, Files.readString(bean).replace("merge(sku,", "merge(sku.toLowerCase(),"));
+        String output = assertThrows(AssertionError.class, () -> run(project, "mvn", "-B", "verify"))
+                .getMessage();
+        assertTrue(output.contains("MUSTER-1122 Stock.receive"), output);
     }
 
     /** Each reload starts a new node in the same process, on the same data directory and without any key of Muster. */

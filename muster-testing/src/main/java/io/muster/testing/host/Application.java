@@ -1,5 +1,6 @@
 package io.muster.testing.host;
 
+import io.muster.inspect.TestFindings;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.se.SeContainer;
@@ -7,6 +8,7 @@ import jakarta.enterprise.inject.se.SeContainerInitializer;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.Extension;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
@@ -92,6 +94,15 @@ final class Application {
 
     private static <B> B made(BeanManager manager, Bean<B> bean) {
         return manager.getContext(bean.getScope()).get(bean, manager.createCreationalContext(bean));
+    }
+
+    /** Returns what Muster has observed in the application's calls, if that must fail the test. */
+    List<String> failures() {
+        return container.isRunning()
+                ? within(loader, () -> container.select(TestFindings.class).stream()
+                        .flatMap(each -> each.failures().stream())
+                        .toList())
+                : List.of();
     }
 
     void close() {

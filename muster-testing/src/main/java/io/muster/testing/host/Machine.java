@@ -10,7 +10,9 @@ import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimWorld;
 import jakarta.enterprise.inject.spi.Extension;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated machine and its application, which starts and stops with the simulated process. */
@@ -21,6 +23,7 @@ public final class Machine {
     private final Beans beans;
     private final Map<String, String> keys;
     private @Nullable Application application;
+    private final Set<String> failures = new LinkedHashSet<>();
     private @Nullable WatchedNode watched;
     private Map<String, CommandHandler> unwatched = Map.of();
     private int starts;
@@ -79,6 +82,7 @@ public final class Machine {
     public void close() {
         Application ended = application;
         if (ended != null) {
+            failures.addAll(ended.failures());
             application = null;
             try {
                 ended.close();
@@ -113,5 +117,13 @@ public final class Machine {
     /** Returns the handlers of the groups as the application last started them. */
     Map<String, CommandHandler> handlers() {
         return unwatched;
+    }
+
+    /** Returns the mistakes that strict checks have observed in any start of the application. */
+    public Set<String> failures() {
+        if (application != null) {
+            failures.addAll(application.failures());
+        }
+        return failures;
     }
 }

@@ -76,8 +76,8 @@ public interface Addon {
         /** Makes the services available to the application, once the node runs. After a failure, call {@link #stop}. */
         void attach(MusterNode node, BeanContainer container);
 
-        /** Adds messages of the deployment to the cluster's list of problems. Call it after {@link #attach}. */
-        void listProblems(List<String> messages);
+        /** Adds messages about the beans to the cluster's list of problems. Call it after {@link #attach}. */
+        void listProblems(Supplier<List<String>> messages);
 
         /** Starts the annotated background work. Further calls have no effect. */
         void start(BeanContainer container);

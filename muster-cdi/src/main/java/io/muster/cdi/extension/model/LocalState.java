@@ -1,6 +1,6 @@
 package io.muster.cdi.extension.model;
 
-import io.muster.release.PortableQuery.ContextUse;
+import io.muster.release.ContextUse;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;

@@ -13,6 +13,7 @@ import io.muster.release.CodeOutline;
 import io.muster.release.FirstState;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +117,15 @@ final class BeanGroupState {
             state.write(out, survey);
         });
         out.nil();
+    }
+
+    /** Saves and reads back the fields as a snapshot does, without an output and without the beans' own methods. */
+    void checkFields() {
+        Packer out = new Packer(OutputStream.nullOutputStream());
+        out.readBack(true);
+        List<LiveState> fields = states.values().stream().map(BeanState::fields).toList();
+        LiveState.Survey survey = LiveState.forSnapshot(fields);
+        fields.forEach(each -> survey.write(each, out));
     }
 
     void load(InputStream from) {

@@ -68,6 +68,7 @@ public final class BeanStateMachine
 
     private final ThrownExceptions thrown = new ThrownExceptions();
     private final BeanGroupState state;
+    private @Nullable CallObserver observer;
     private final Code code;
     private final ApplicationBuild build;
 
@@ -154,6 +155,16 @@ public final class BeanStateMachine
         events.flush(last);
     }
 
+    /** Sets the observer of the writes. Call it before the node starts. */
+    public void observeWith(@Nullable CallObserver calls) {
+        observer = calls;
+    }
+
+    /** Returns the observer, or null in production. */
+    public @Nullable CallObserver observer() {
+        return observer;
+    }
+
     /** Called before a write runs on a bean, so that a rollback of the current command covers that bean. */
     public void beforeWrite(ReplicatedBean<?> bean) {
         if (rollback != null) {
@@ -168,6 +179,9 @@ public final class BeanStateMachine
         try {
             beforeWrite(bean);
             Object returned = turn.run(() -> method.invoker().invoke(target, arguments));
+            if (observer != null) {
+                observer.onApplied(bean, method, returned, state);
+            }
             return ResultCodec.value(method, returned, e -> failure(method, e, context));
         } catch (Exception e) {
             return failure(method, e, context);

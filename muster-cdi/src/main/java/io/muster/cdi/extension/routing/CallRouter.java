@@ -17,6 +17,7 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.replica.BeanStateMachine;
+import io.muster.cdi.extension.replica.CallObserver;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.RemoteReads;
 import io.muster.cdi.extension.replica.ReplicaInstances;
@@ -28,8 +29,8 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import io.muster.read.ReadOptions;
+import io.muster.release.ContextUse;
 import io.muster.release.PortableQuery;
-import io.muster.release.PortableQuery.ContextUse;
 import jakarta.interceptor.InvocationContext;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -63,6 +64,7 @@ public final class CallRouter {
     private final BiPredicate<ReplicatedBean<?>, Method> threadBound;
 
     private final Map<Method, ContextUse> contextUses;
+    private final @Nullable CallObserver observer;
 
     public CallRouter(
             Object identity,
@@ -77,6 +79,10 @@ public final class CallRouter {
         this.node = node;
         this.instances = instances;
         this.machines = machines;
+        this.observer = machines.values().stream()
+                .findAny()
+                .map(BeanStateMachine::observer)
+                .orElse(null);
         this.defaults = defaults;
         this.threadBound = threadBound;
     }
@@ -90,10 +96,18 @@ public final class CallRouter {
             checkInside(scope, bean, method);
             return runInside(call, bean, method.invoker().method(), method instanceof WriteMethod);
         }
-        return switch (method) {
-            case WriteMethod write -> write(call, caller, bean, write);
-            case ReadMethod read -> read(call, caller, bean, read);
-        };
+        if (observer != null && method instanceof WriteMethod) {
+            observer.beforeWrite(call.getParameters());
+        }
+        Object result =
+                switch (method) {
+                    case WriteMethod write -> write(call, caller, bean, write);
+                    case ReadMethod read -> read(call, caller, bean, read);
+                };
+        if (observer != null) {
+            observer.afterCall(bean, method, result);
+        }
+        return result;
     }
 
     /** Runs a call as a part of the write or read that this thread is running. */
@@ -360,7 +374,13 @@ public final class CallRouter {
             BeanStateMachine machine = Objects.requireNonNull(machines.get(bean.group()));
             ReplicaScope scope = new ReplicaScope(identity, bean.group(), null, machine.lastTime());
             try {
-                Object copy = scope.run(() -> copied(method, method.invoker().invoke(target, arguments)));
+                Object copy = scope.run(() -> observer == null
+                        ? copied(method, method.invoker().invoke(target, arguments))
+                        : observer.read(
+                                bean,
+                                method,
+                                () -> method.invoker().invoke(target, arguments),
+                                result -> copied(method, result)));
                 return new Answer((Supplier<?>) Objects.requireNonNull(copy), null);
             } catch (Throwable e) {
                 return new Answer(() -> null, e);
@@ -390,7 +410,8 @@ public final class CallRouter {
                         .log(
                                 System.Logger.Level.WARNING,
                                 DeploymentWarnings.UNKNOWN_CALL + " " + method.where()
-                                        + " calls code that may use the request of its caller. This node cannot copy the state,"
+                                        + " calls code that may use the request of its caller."
+                                        + " This node cannot copy the state,"
                                         + " so the read runs on another node, without that request. Pass such values as"
                                         + " arguments, or annotate the read with @DeterminismReviewed(\"why\")");
             }

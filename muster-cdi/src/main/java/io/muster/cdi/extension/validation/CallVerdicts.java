@@ -11,7 +11,7 @@ import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.LibraryCode.Summary;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
-import io.muster.release.PortableQuery.ContextUse;
+import io.muster.release.ContextUse;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.inject.Provider;
 import java.io.IOException;

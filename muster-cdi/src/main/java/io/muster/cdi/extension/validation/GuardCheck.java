@@ -10,7 +10,7 @@ import io.muster.cdi.extension.validation.Interceptions.Behavior;
 import io.muster.cdi.extension.validation.Trace.BeanCall;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
-import io.muster.release.PortableQuery.ContextUse;
+import io.muster.release.ContextUse;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.inject.Inject;
 import java.lang.annotation.Annotation;

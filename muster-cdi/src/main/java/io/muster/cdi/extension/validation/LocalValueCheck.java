@@ -13,7 +13,7 @@ import io.muster.cdi.extension.validation.DataFlow.Findings;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codes.DeploymentWarnings;
-import io.muster.release.PortableQuery.ContextUse;
+import io.muster.release.ContextUse;
 import io.muster.release.ReleaseKey;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.inject.spi.BeanContainer;

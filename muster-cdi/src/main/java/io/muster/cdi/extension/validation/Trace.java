@@ -1,7 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.validation.CallChain.Site;
-import io.muster.release.PortableQuery.ContextUse;
+import io.muster.release.ContextUse;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.LinkedHashSet;
