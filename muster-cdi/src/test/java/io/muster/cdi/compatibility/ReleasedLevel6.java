@@ -20,6 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** The node whose shard holds what only command level 6 can store: a rejection, and the follow-up of a running job. */
 final class ReleasedLevel6 implements AutoCloseable {
@@ -39,7 +41,7 @@ final class ReleasedLevel6 implements AutoCloseable {
         void refresh(String table) throws InterruptedException {
             runs.add(table);
             if (recording) {
-                Thread.sleep(Duration.ofHours(1));
+                new CountDownLatch(1).await(1, TimeUnit.HOURS);
             }
         }
     }

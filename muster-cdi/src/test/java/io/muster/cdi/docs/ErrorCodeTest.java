@@ -72,10 +72,7 @@ class ErrorCodeTest {
     @Test
     void noSourceSpellsACodeOrReportsItWithAnotherSeverity() throws IOException {
         assertEquals(Map.of(), find("MUSTER-\\d{4}|warning\\(\\s*DeploymentErrors"));
-        // As its row says, this warning is an error if the application names its release.
-        assertEquals(
-                Set.of("error(DeploymentWarnings.LOCAL_DEPENDENCY"),
-                find("error\\(\\s*DeploymentWarnings\\.\\w+").keySet());
+        assertEquals(Set.of(), find("error\\(\\s*DeploymentWarnings\\.\\w+").keySet());
     }
 
     @Test

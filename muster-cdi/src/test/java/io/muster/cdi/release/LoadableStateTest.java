@@ -73,7 +73,11 @@ class LoadableStateTest {
         try (BeanCluster cluster = cluster(1)) {
             assertFails("MUSTER-1210", () -> cluster.start(1, Custom.class));
             cluster.startAll(Natural.class);
+            assertFails("MUSTER-1210", () -> cluster.start(1, Custom.class));
+            // Stands for an earlier Muster, which deployed the mistake.
+            cluster.properties.put("muster.checks.determinism", "warn");
             cluster.startAll(Custom.class);
+            cluster.properties.remove("muster.checks.determinism");
             cluster.administration(1).snapshot(BeanCluster.GROUP, BeanCluster.TIMEOUT);
             cluster.on(1, Custom.class).bid(70);
             cluster.await(1, () -> String.valueOf(cluster.status(1).warning()).contains("Lots.bids"));

@@ -57,11 +57,6 @@ public final class Problems {
         report(Severity.ERROR, code, where, what, "", cause(code, where, what));
     }
 
-    /** Reports a problem that stops the deployment, with a place and a cause as for {@link #report}. */
-    public void error(String code, String where, String what, String place, String cause) {
-        report(Severity.ERROR, code, where, what, place, cause);
-    }
-
     /** Reports a problem that is only logged, unless {@code @DeterminismReviewed} acknowledges it. */
     public void warning(String code, String where, String what) {
         report(Severity.WARNING, code, where, what, "", cause(code, where, what));

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * Refuses a write that puts a collection with a custom comparator into a container of the state (problem 1210). No
  * constructor recreates such an element, so every snapshot would fail.
  */
-record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Problems problems) {
+record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Severity certain, Problems problems) {
     private static final Pattern SORTED =
             Pattern.compile("java/util/(Tree(Set|Map)|PriorityQueue|concurrent/ConcurrentSkipList(Set|Map))");
 
@@ -44,7 +44,7 @@ record ComparatorCheck(ReplicatedBean<?> bean, DataFlow flow, String where, Prob
                         && !made.site().chain().reviewed()
                         && sortsByCode(made.site())) {
                     problems.report(
-                            Severity.HAZARD,
+                            certain,
                             DeploymentErrors.COMPARATOR_NOT_STORABLE,
                             where,
                             "puts a collection with a custom comparator into " + field.id()

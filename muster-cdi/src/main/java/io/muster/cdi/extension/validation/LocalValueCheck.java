@@ -229,7 +229,7 @@ public final class LocalValueCheck {
             if (writes.contains(method)) {
                 reporter.inWrite(data, bean.own() != null);
                 new HashOrderCheck(analysis.flow(), table.where(method), problems).run();
-                new ComparatorCheck(bean, analysis.flow(), table.where(method), problems).run();
+                new ComparatorCheck(bean, analysis.flow(), table.where(method), certain, problems).run();
                 new UntypedMapCheck(bean, method, analysis.flow(), table.where(method), problems).run();
                 checkExceptions(method, table.where(method), analysis.findings());
             } else {
