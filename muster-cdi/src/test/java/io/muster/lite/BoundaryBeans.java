@@ -20,7 +20,9 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import java.net.http.HttpClient;
 import java.security.Principal;
 import java.util.ArrayList;
@@ -224,6 +226,12 @@ final class BoundaryBeans {
             return visitor.name();
         }
 
+        @Produces
+        @Named("tenant")
+        String tenant() {
+            return Requests.TENANT.get();
+        }
+
         String greeting() {
             return "hello";
         }
@@ -250,7 +258,21 @@ final class BoundaryBeans {
         @Inject
         Reception reception;
 
+        @Inject
+        @Named("tenant")
+        Instance<String> tenants;
+
         private transient Principal user;
+
+        @Replicated
+        public void errorProduced() {
+            names.add(tenants.get());
+        }
+
+        @Replicated
+        public void warningStoresMeter() {
+            names.add("number " + Metrics.counter("names").count());
+        }
 
         @Replicated
         public void errorLogsVisitor() {

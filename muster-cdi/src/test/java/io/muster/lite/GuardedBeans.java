@@ -19,6 +19,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.eclipse.microprofile.faulttolerance.Retry;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
@@ -61,11 +62,15 @@ final class GuardedBeans {
     public static class Wrapping {
         @AroundInvoke
         Object wrap(InvocationContext call) {
-            try {
-                return call.proceed();
-            } catch (Exception e) {
-                throw new IllegalStateException(e);
+            Exception last = null;
+            for (int i = 0; i < 3; i++) {
+                try {
+                    return call.proceed();
+                } catch (Exception e) {
+                    last = e;
+                }
             }
+            throw new IllegalStateException(last);
         }
     }
 
@@ -154,6 +159,11 @@ final class GuardedBeans {
 
         @Replicated
         public void errorSkipsConstraint(int amount) {
+            safe.deposit(amount);
+        }
+
+        @Replicated
+        public void warningOtherConstraint(@Positive(message = "too low") int amount) {
             safe.deposit(amount);
         }
 
@@ -272,6 +282,19 @@ final class GuardedBeans {
         @Retry
         public void quietRetriesWithKey(String key) {
             CallOptions.key(key).run(() -> baskets.open("a"));
+        }
+
+        @Retry
+        public void warningFreshKey() {
+            CallOptions.key(UUID.randomUUID().toString()).run(() -> baskets.open("a"));
+        }
+
+        public void warningWritesSomethingElse() {
+            Basket basket = baskets.find("a");
+            basket.add();
+            if (basket.items > 9) {
+                baskets.open("b");
+            }
         }
 
         @Retry

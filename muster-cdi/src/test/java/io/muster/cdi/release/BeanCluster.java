@@ -66,6 +66,10 @@ final class BeanCluster implements AutoCloseable {
                         Map.of(
                                 "muster.role",
                                 "client",
+                                "muster.write.timeout",
+                                "20s",
+                                "muster.read.timeout",
+                                "20s",
                                 "muster.peers",
                                 "n1=127.0.0.1:" + ports.getFirst().number()),
                         classes));

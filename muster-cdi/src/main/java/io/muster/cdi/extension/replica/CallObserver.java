@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -166,9 +167,11 @@ public final class CallObserver {
         add(field, DeploymentWarnings.VALUE_NOT_STORABLE + " " + method.where() + ": has left a state that " + fault);
     }
 
-    /** Called on the caller's thread before a write. */
+    /** Called on the caller's thread before a write, which an earlier finding of a strict test prevents. */
     public void beforeWrite(@Nullable Object[] arguments) {
         copies.onWrite(arguments);
+        copies.onCall(fails);
+        failAt(finding -> true);
     }
 
     /**
@@ -177,14 +180,22 @@ public final class CallObserver {
      * @throws IllegalStateException in a strict test, once for each finding
      */
     public void afterCall(ReplicatedBean<?> bean, BeanMethod method, @Nullable Object result) {
-        copies.onCall(fails);
+        boolean read = method instanceof BeanMethod.ReadMethod;
+        if (read) {
+            copies.onCall(fails);
+        }
         if (result != null && returnStored.contains(method.where())) {
             copies.watch(method.where(), bean.javaClass(), List.of(result));
         }
-        String finding = unthrown.poll();
-        if (finding != null) {
-            throw new IllegalStateException(
-                    finding + ". " + method.where() + " has run, and fails this test because the checks are strict");
+        // A caller may repeat a write that throws, so an applied write fails only for its own finding.
+        failAt(finding -> read || finding.contains(method.where()));
+    }
+
+    private void failAt(Predicate<String> relevant) {
+        for (String finding : List.copyOf(unthrown)) {
+            if (relevant.test(finding) && unthrown.remove(finding)) {
+                throw new IllegalStateException(finding + ". This fails the test, because the checks are strict");
+            }
         }
     }
 

@@ -330,7 +330,7 @@ public final class CallRouter {
                 stage.completeExceptionally(e);
             }
         };
-        if (query.contextUse() == ContextUse.NONE) {
+        if (query.contextUse() != ContextUse.CERTAIN) {
             Thread.ofVirtual().name("muster-read").start(read);
         } else {
             read.run();

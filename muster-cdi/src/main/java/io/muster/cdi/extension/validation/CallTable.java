@@ -61,6 +61,8 @@ final class CallTable {
                     "java/util/concurrent/\\w*Executor\\w*\\.(execute|submit|schedule)"),
             new Rule(
                     Kind.ENVIRONMENT,
+                    "io/opentelemetry/api/trace/SpanContext\\.get",
+                    "(io/micrometer|io/prometheus|org/eclipse/microprofile/metrics)/[\\w/$]+\\.\\w+\\(\\)[JD]",
                     "java/lang/System\\.(getenv|getProperty|getProperties)\\(",
                     "java/lang/(Integer\\.getInteger|Long\\.getLong|Boolean\\.getBoolean)",
                     "java/lang/(Runtime\\.(availableProcessors|\\w+Memory)|Thread\\.currentThread)",
@@ -89,6 +91,7 @@ final class CallTable {
                     "io/helidon/security/SecurityContext\\."),
             new Rule(
                     Kind.THREAD_LOCAL,
+                    "io/opentelemetry/api/baggage/Baggage\\.(getEntry|asMap)",
                     "java/lang/((Inheritable)?ThreadLocal|ScopedValue)\\.(get|orElse|isBound)",
                     "org/(slf4j|jboss/log\\w+|apache/(logging/)?log4j)/(MDC|NDC|ThreadContext)\\.(get|peek|contains)"),
             new Rule(

@@ -69,7 +69,9 @@ final class CallVerdicts {
             threadLocals.onCall(context, owner, use, receiver);
             for (HeapObject object : receiver.objects()) {
                 if (object instanceof HeapObject.Scoped scope
-                        && !Provider.class.isAssignableFrom(owner)
+                        && (!Provider.class.isAssignableFrom(owner)
+                                || (scope.equals(HeapObject.Scoped.PRODUCED)
+                                        && use.name().equals("get")))
                         && !activatesRequest(context)
                         && (!Classes.isOfJdk(owner)
                                 || isOpen(owner)
@@ -81,6 +83,12 @@ final class CallVerdicts {
             }
         }
         Kind kind = kind(context, owner, use, arguments);
+        if (flow.isInitializing()
+                && (kind == Kind.REQUEST
+                        || receiver.has(HeapObject.Scoped.class)
+                        || (kind == Kind.THREAD_LOCAL && threadLocals.verdict(context, receiver) == Kind.REQUEST))) {
+            flow.trace().usesContext(ContextUse.CERTAIN);
+        }
         if (kind == Kind.THREAD_LOCAL) {
             kind = flow.role() == DataFlow.Role.WRITE ? threadLocals.verdict(context, receiver) : Kind.SAFE;
         }
@@ -99,10 +107,15 @@ final class CallVerdicts {
         if (kind == Kind.REQUEST || receiver.has(HeapObject.Scoped.class)) {
             flow.trace().usesContext(ContextUse.CERTAIN);
         } else if (kind == Kind.THREAD_LOCAL && threadLocals.verdict(context, receiver) != Kind.SAFE) {
-            flow.trace().usesContext(context.site().chain().reviewed() ? ContextUse.CERTAIN : ContextUse.POSSIBLE);
-            return Optional.of(flow.source(context, kind, name(owner, use), kind.remedy()));
+            return Optional.of(ofThread(context, name(owner, use)));
         }
         return kind == Kind.SAFE || kind.crossesBoundary() ? Optional.empty() : Optional.of(Value.NONE);
+    }
+
+    /** Returns a value that a read takes from its thread. Reviewed code has no inputs that could be followed. */
+    private Value ofThread(Context context, String what) {
+        flow.trace().usesContext(context.site().chain().reviewed() ? ContextUse.CERTAIN : ContextUse.POSSIBLE);
+        return flow.source(context, Kind.THREAD_LOCAL, what, Kind.THREAD_LOCAL.remedy());
     }
 
     private Kind kind(Context context, Class<?> owner, ClassFile.Use use, List<Value> arguments) {
@@ -154,13 +167,14 @@ final class CallVerdicts {
                 .anyMatch(source -> source.field() == null
                         ? source.kind().crossesBoundary() || source.kind().alwaysReported()
                         : source.what().startsWith("the injected"));
-        if (reads
-                && !flow.application().libraries()
-                && !context.site().chain().reviewed()
-                && !covered
-                && summary(type, use, arguments, false).doubt() != null
-                && !Classes.isOfMuster(type)) {
-            flow.trace().usesContext(ContextUse.POSSIBLE);
+        if (reads && !flow.application().libraries() && !covered && !Classes.isOfMuster(type)) {
+            Summary callee = summary(type, use, arguments, false);
+            if (callee.returnsContext()) {
+                return ofThread(context, name(type, use));
+            }
+            if (callee.doubt() != null && !context.site().chain().reviewed()) {
+                flow.trace().usesContext(ContextUse.POSSIBLE);
+            }
         }
         if (flow.role() == DataFlow.Role.OUTSIDE
                 || context.site().chain().reviewed()
@@ -250,7 +264,7 @@ final class CallVerdicts {
             }
             results.addAll(summary.results());
         }
-        return new Summary(null, results);
+        return new Summary(null, results, false);
     }
 
     /** Returns whether a type inherits a method from a safe type, as enums, exceptions and typed loggers do. */

@@ -100,7 +100,14 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
     private static boolean hasKey(DataFlow flow, Site call) {
         return call.path().stream().anyMatch(step -> {
             List<Instruction> code = flow.sites().around(step);
-            return code.stream().anyMatch(each -> isOption(each, "key|optionalKey"))
+            // A key from a clock or from randomness differs at each attempt.
+            boolean draws = code.stream()
+                    .limit(step.index())
+                    .flatMap(each -> Stream.ofNullable(each.use()))
+                    .anyMatch(use -> use.name().equals("randomUUID")
+                            || CallTable.verdict(use.owner(), use.method()).alwaysDiffers());
+            return !draws
+                    && code.stream().anyMatch(each -> isOption(each, "key|optionalKey"))
                     && isOption(code.get(step.index()), "run|call");
         });
     }

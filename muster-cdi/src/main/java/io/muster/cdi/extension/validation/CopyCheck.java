@@ -81,7 +81,7 @@ final class CopyCheck {
                     && given.origin().equals(call.site())
                     && call.effect().returnsState(given.path());
             if ((result || (sites.precedes(call.site(), change.site()) && isKept(call, object)))
-                    && !isSaved(change, object)) {
+                    && !isSaved(call, change, object)) {
                 boolean dropped = !isHandedOn(call, change, object)
                         && reads(change, object).findAny().isEmpty()
                         && !TAKES.matcher(change.operation()).matches();
@@ -141,17 +141,26 @@ final class CopyCheck {
     }
 
     /** Returns whether the changed object, or a value that is read from it, goes to a write or comes from one. */
-    private boolean isSaved(Change change, HeapObject object) {
+    private boolean isSaved(Call origin, Change change, HeapObject object) {
         return trace.calls.stream()
                 .filter(call -> call.effect().write())
                 .anyMatch(write -> sites.precedes(change.site(), write.site())
-                        ? passes(write, object)
-                                || loads(object, change.slot())
-                                        .anyMatch(read -> sites.precedes(change.site(), read)
-                                                && sites.precedes(read, write.site()))
+                        ? passes(write, object) || mayPassValue(origin, change, object, write)
                         : passes(write, object)
                                 && write.effect().fills().stream()
                                         .anyMatch(fill -> fill.slot().equals(change.slot())));
+    }
+
+    /** Returns whether a write of the same bean takes the type of a changed value that the caller has read again. */
+    private boolean mayPassValue(Call origin, Change change, HeapObject object, Call write) {
+        return write.effect().flow().application().bean()
+                        == origin.effect().flow().application().bean()
+                && loads(object, change.slot())
+                        .filter(read -> sites.precedes(change.site(), read) && sites.precedes(read, write.site()))
+                        .flatMap(read -> Stream.ofNullable(
+                                sites.around(read).get(read.index()).use()))
+                        .anyMatch(field -> Stream.of(write.effect().method().getParameterTypes())
+                                .anyMatch(type -> type.descriptorString().equals(field.descriptor())));
     }
 
     /** Returns the instructions that read what a change has stored. */

@@ -6,6 +6,7 @@ import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.CallChain.Site;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Interceptions.Behavior;
 import io.muster.cdi.extension.validation.Trace.BeanCall;
 import io.muster.codes.DeploymentErrors;
@@ -117,8 +118,15 @@ record GuardCheck(Interceptions container, Severity certain, Problems problems) 
             for (Annotation constraint : container.constraints(call.method().getParameters()[i])) {
                 if (from < 0
                         || !container.constraints(outer.getParameters()[from]).contains(constraint)) {
+                    // Another constraint may imply this one, and an object that the code creates may always satisfy it.
+                    Value argument = call.arguments().get(i);
+                    boolean mayHold = from < 0
+                            ? argument.has(HeapObject.Literal.class) || argument.has(HeapObject.Local.class)
+                            : !container
+                                    .constraints(outer.getParameters()[from])
+                                    .isEmpty();
                     reporter.report(
-                            certain,
+                            mayHold ? Severity.WARNING : certain,
                             DeploymentErrors.GUARD_SKIPPED,
                             "constraint " + name(constraint)
                                     + " is not checked inside a replicated bean. Take the value as a parameter of "

@@ -192,7 +192,10 @@ final class Heap {
          *
          * @param ofRequest whether the scope certainly belongs to the caller
          */
-        record Scoped(String name, boolean ofRequest) implements HeapObject {}
+        record Scoped(String name, boolean ofRequest) implements HeapObject {
+            /** Marks a value that a producer takes from the request, at each lookup. */
+            static final Scoped PRODUCED = new Scoped("request, through the producer behind", true);
+        }
 
         /** Every object that is reachable from one unreplicated field. */
         record Held(Field field) implements HeapObject {}

@@ -8,6 +8,7 @@ import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.Produces;
@@ -99,6 +100,12 @@ final class InjectedValues {
             } else {
                 Member producer = owner == null ? null : producer(bean, owner);
                 known = owner == null || producer == null ? null : producers.apply(owner, producer);
+            }
+            if (known != null
+                    && known.objects().contains(HeapObject.Scoped.PRODUCED)
+                    && (type.equals(declared) || bean.getScope() != Dependent.class)) {
+                // The producer runs once, and not inside a call.
+                known = known.without(HeapObject.Scoped.class);
             }
             value = value.or(known == null ? unread(wanted, name) : known);
             if (container.isNormalScope(bean.getScope()) && bean.getScope() != ApplicationScoped.class) {

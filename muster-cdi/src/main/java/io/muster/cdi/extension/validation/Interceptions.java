@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +203,7 @@ final class Interceptions {
         boolean answers = flow.fields().edits().isEmpty()
                 && before.stream().anyMatch(at -> body.get(at).opcode() == Opcodes.ARETURN);
         return new Behavior(
-                !delegates && (refuses || answers),
+                !delegates && !retries(body) && (refuses || answers),
                 findings.sources().stream().anyMatch(source -> source.kind() == Kind.REQUEST),
                 LibraryCode.doubt(
                                 flow,
@@ -211,6 +212,16 @@ final class Interceptions {
                                         && (source.kind() != Kind.CLOCK
                                                 || findings.reached().containsKey(source)))
                         .orElse(null));
+    }
+
+    /** Returns whether the intercepted method is called in a loop, whose end is then no denial. */
+    private static boolean retries(List<Instruction> body) {
+        return IntStream.range(0, body.size())
+                .filter(at -> proceeds(body.get(at)))
+                .anyMatch(at -> body.stream()
+                        .skip(at)
+                        .flatMap(each -> each.successors().stream())
+                        .anyMatch(next -> next <= at));
     }
 
     /** Returns the instructions that can run although the intercepted method has not been called. */

@@ -39,12 +39,13 @@ final class LibraryCode {
      *
      * @param doubt why it is not known to be safe, or null
      * @param results the objects that it may return, as far as they are known
+     * @param returnsContext whether its result depends on the request or the thread
      */
-    record Summary(@Nullable String doubt, Set<HeapObject> results) {
-        static final Summary SAFE = new Summary(null, Set.of());
+    record Summary(@Nullable String doubt, Set<HeapObject> results, boolean returnsContext) {
+        static final Summary SAFE = new Summary(null, Set.of(), false);
 
         Summary(String doubt) {
-            this(doubt, Set.of());
+            this(doubt, Set.of(), false);
         }
     }
 
@@ -136,7 +137,11 @@ final class LibraryCode {
                             .map(LibraryCode::uses)
                             .findFirst()
                     : doubt(flow, findings, source -> true);
-            return new Summary(doubt.orElse(null), flow.returned().objects());
+            return new Summary(
+                    doubt.orElse(null),
+                    flow.returned().objects(),
+                    findings.reached().keySet().stream()
+                            .anyMatch(source -> source.kind() == Kind.REQUEST || source.kind() == Kind.THREAD_LOCAL));
         } catch (IOException | RuntimeException | LinkageError e) {
             return new Summary("its code cannot be read to its end");
         }

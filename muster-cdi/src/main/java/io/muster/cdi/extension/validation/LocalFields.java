@@ -5,6 +5,7 @@ import io.muster.cdi.extension.validation.DataFlow.Entry;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
+import io.muster.release.ContextUse;
 import jakarta.annotation.PostConstruct;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -252,6 +253,9 @@ final class LocalFields {
                     Value receiver = Value.of(new HeapObject.Shared(owner, true));
                     flow.analyze(List.of(entry(method, receiver, new TypeVariables(owner))));
                     value = export(flow, flow.returned(), null);
+                    if (flow.trace().contextUse == ContextUse.CERTAIN) {
+                        value = value.or(Value.of(HeapObject.Scoped.PRODUCED));
+                    }
                 } catch (IOException | RuntimeException | LinkageError e) {
                     unread.add(owner);
                 }
