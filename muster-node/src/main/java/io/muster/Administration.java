@@ -379,7 +379,8 @@ public interface Administration {
 
     /**
      * Lets a release take the state although it has no place for some stored values, which the switch then discards.
-     * {@link ReleaseStatus#warning} names them. Take a backup first.
+     * {@link ReleaseStatus#warning} names them. The consent covers only the fields that the nodes have listed, so a
+     * further loss stops the switch again. Take a backup first.
      *
      * <p>If {@link #forceRelease} has listed dropped or changed writes on this node, this method accepts exactly that
      * list instead, until the node stops.

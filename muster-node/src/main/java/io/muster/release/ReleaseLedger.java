@@ -7,20 +7,26 @@ import io.muster.raft.Membership;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the log of a group says about releases, up to one index. It is the same on replicas and standbys. A published
- * instance never changes; each transition returns a copy, or the same object if the entry has no effect.
+ * What the log of a group says about releases, up to one index. It is the same on replicas and standbys, except for
+ * {@link #consents}. A published instance never changes; each transition returns a copy, or the same object if the
+ * entry has no effect.
  */
 public final class ReleaseLedger {
 
     /** The ledger of a group whose log has no release entry. */
     public static final ReleaseLedger EMPTY = new ReleaseLedger();
+
+    private static final int CONSENTS_MAX = 128;
 
     private long active;
     private long opened;
@@ -29,6 +35,8 @@ public final class ReleaseLedger {
     private String abortReason = "";
     private long approved;
     private long lossAccepted;
+    // Null if the consent has come from a snapshot, whose format has no place for these texts.
+    private @Nullable List<String> consents = List.of();
     private long lastConfiguration;
     private EntryId recovery = EntryId.ZERO;
     private SortedMap<Long, Announcement> announcements = Collections.emptySortedMap();
@@ -53,6 +61,7 @@ public final class ReleaseLedger {
         next.abortReason = abortReason;
         next.approved = approved;
         next.lossAccepted = lossAccepted;
+        next.consents = consents;
         next.lastConfiguration = lastConfiguration;
         next.recovery = recovery;
         next.announcements = announcements;
@@ -122,6 +131,19 @@ public final class ReleaseLedger {
     /** Returns whether an operator has let a release discard values. */
     public boolean acceptsLossBy(long release) {
         return lossAccepted == release;
+    }
+
+    /**
+     * Returns the problems that the nodes of a release had announced at each consent that this node has read from the
+     * log. They guide what this node proposes, and never the effect of an entry.
+     */
+    public List<String> consents(long release) {
+        return acceptsLossBy(release) && consents != null ? consents : List.of();
+    }
+
+    /** Returns whether a release has a consent of which only other nodes can know what it covers. */
+    public boolean hasUnknownConsent(long release) {
+        return acceptsLossBy(release) && consents == null;
     }
 
     /** Returns the entry of the last forced recovery since the first seal, or {@link EntryId#ZERO}. */
@@ -243,10 +265,11 @@ public final class ReleaseLedger {
                 next.resolved = index;
                 next.aborts++;
                 next.abortReason = abort.reason();
+                // No node may know the consent any more, so this one stops relying on the others.
+                next.consents = consents(lossAccepted);
             }
             case ReleaseEntry.Approve(long release) when !isEmpty() && isOther(release) -> next.approved = release;
-            case ReleaseEntry.AcceptLoss(long release)
-            when !isEmpty() && isOther(release) -> next.lossAccepted = release;
+            case ReleaseEntry.AcceptLoss(long release) when !isEmpty() && isOther(release) -> next.acceptLoss(release);
             default -> {
                 next.preparation = open == null ? preparationAfter(entry, index) : preparation;
                 return Objects.equals(next.preparation, preparation) ? this : next;
@@ -286,6 +309,17 @@ public final class ReleaseLedger {
                         || !preparation.precopy().isComplete())) {
             preparation = null;
         }
+    }
+
+    private void acceptLoss(long release) {
+        String listed = announcements.values().stream()
+                .filter(each -> each.release == release && each.problem.startsWith(Trial.LOSS))
+                .map(Announcement::problem)
+                .collect(Collectors.joining("\n"));
+        consents = Stream.concat(Stream.of(listed), consents(release).stream())
+                .limit(CONSENTS_MAX)
+                .toList();
+        lossAccepted = release;
     }
 
     private boolean isOther(long release) {
@@ -363,6 +397,7 @@ public final class ReleaseLedger {
         ledger.aborts = in.integer();
         ledger.approved = in.integer();
         ledger.lossAccepted = in.integer();
+        ledger.consents = null;
         ledger.lastConfiguration = in.integer();
         ledger.recovery = new EntryId(in.integer(), in.integer());
         ledger.abortReason = in.string();

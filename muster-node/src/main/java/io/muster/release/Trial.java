@@ -3,6 +3,8 @@ package io.muster.release;
 import io.muster.codec.type.Losses;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,15 +36,37 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
         public static final Pause UNKNOWN = new Pause(0, 0, 0, 0);
     }
 
+    /** Returns this outcome without the losses that some earlier results of {@link #problem} name. */
+    public Trial without(List<String> problems) {
+        List<String> rest =
+                losses.stream().filter(loss -> !isNamed(loss, problems)).toList();
+        return new Trial(index, failure, rest, nanos, pause);
+    }
+
+    private static boolean isNamed(String loss, List<String> problems) {
+        Pattern name = Pattern.compile("(" + LOSS + "|, )" + Pattern.quote(shown(loss)) + "[,.] ");
+        return problems.stream().anyMatch(name.asPredicate());
+    }
+
+    private static String shown(String loss) {
+        return ReleaseEntry.text(loss.length() <= NAMES_CHARS_MAX ? loss : loss.substring(0, NAMES_CHARS_MAX) + "..");
+    }
+
     /** Returns why the release must not take the state, with the remedy, or null if it may. */
     public @Nullable String problem(boolean lossAccepted) {
         if (failure != null || losses.isEmpty() || lossAccepted) {
             return failure;
         }
-        String names = String.join(", ", losses);
+        StringJoiner names = new StringJoiner(", ");
+        for (String loss : losses) {
+            if (names.length() > 0 && names.length() + ", ".length() + loss.length() > NAMES_CHARS_MAX) {
+                names.add("..");
+                break;
+            }
+            names.add(shown(loss));
+        }
         String remedy = Objects.requireNonNullElse(
                 Losses.remedy(losses), "Keep it in the code, name it in @Formerly or @Dropped");
-        return LOSS + (names.length() <= NAMES_CHARS_MAX ? names : names.substring(0, NAMES_CHARS_MAX) + "..") + ". "
-                + remedy + ", or run 'muster release accept-loss'";
+        return LOSS + names + ". " + remedy + ", or run 'muster release accept-loss'";
     }
 }

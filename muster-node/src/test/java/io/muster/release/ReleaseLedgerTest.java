@@ -207,6 +207,21 @@ class ReleaseLedgerTest {
     }
 
     @Test
+    void aLongListOfLossesIsAcceptedInTheShownParts() {
+        open(A);
+        List<String> losses = List.of("a".repeat(100), "b".repeat(200), "c, d. e\n");
+        Trial trial = new Trial(1, null, losses, 0, Trial.Pause.UNKNOWN);
+        for (int shown = 1; shown <= losses.size(); shown++) {
+            log(new Announce(
+                    1, 1, B, ReleaseEntry.text(trial.without(ledger.consents(B)).problem(false))));
+            log(new AcceptLoss(B));
+            assertEquals(
+                    losses.subList(shown, losses.size()),
+                    trial.without(ledger.consents(B)).losses());
+        }
+    }
+
+    @Test
     void theEncodingOfEntriesNeverChanges() {
         Map<ReleaseEntry, String> golden = Map.of(
                 new Announce(1, 2, 3, "x"), "01010203a178",

@@ -24,10 +24,6 @@ record Force(Nodes nodes, Consumer<String> coverage) {
 
     /** Returns why the deployment is still stopped, or null. */
     String run(String node, boolean acceptsLoss) {
-        return run(node, acceptsLoss, false);
-    }
-
-    private String run(String node, boolean acceptsLoss, boolean isRepeated) {
         Administration administration = nodes.sim.node(node).administration();
         Map<String, Long> listed = administration.forceRelease(DEFAULT_GROUP, true, TIMEOUT);
         nodes.note("force on " + node + " lists " + listed);
@@ -37,23 +33,14 @@ record Force(Nodes nodes, Consumer<String> coverage) {
                             ServiceException.class, () -> administration.forceRelease(DEFAULT_GROUP, false, TIMEOUT))
                     .getMessage();
             assertTrue(refusal.contains("accept-loss"), refusal);
-            if (!acceptsLoss) {
+            if (!acceptsLoss && count(listed, "(dropped|changed): (?!elements of Desk.notes$).*") > 0) {
                 coverage.accept("force refused");
                 return refusal;
             }
             administration.acceptLoss(DEFAULT_GROUP, TIMEOUT);
         }
-        boolean aborted = false;
-        try {
-            administration.forceRelease(DEFAULT_GROUP, false, TIMEOUT);
-        } catch (ServiceException e) {
-            assertTrue(!isRepeated && e.getMessage().contains(Nodes.MERGED_NOTES), e::toString);
-            aborted = true;
-        }
+        administration.forceRelease(DEFAULT_GROUP, false, TIMEOUT);
         String stop = nodes.await();
-        if (aborted && stop != null && nodes.acceptsMerge()) {
-            return run(node, acceptsLoss, true);
-        }
         if (stop == null) {
             String facts = nodes.read(node);
             FACTS.forEach((loss, names) -> {

@@ -33,7 +33,7 @@ final class Nodes implements AutoCloseable {
     private static final Pattern STOPPED = Pattern.compile("MUSTER-061[12]");
 
     /** A set that holds one element twice stops a change of release. Accepting that loss excuses no fact. */
-    static final String MERGED_NOTES = "it would lose elements of Desk.notes. Restore";
+    private static final String MERGED_NOTES = "it would lose elements of Desk.notes. Restore";
 
     /** A node also reports a stop while it waits for a peer that has just started. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -48,12 +48,10 @@ final class Nodes implements AutoCloseable {
     private final Map<String, Build.Replica> replicas = new TreeMap<>();
     private final Map<String, CompletableFuture<CommandResult>> unanswered = new TreeMap<>();
     private Build starting;
-    private Build previous;
     private int calls;
 
     Nodes(long seed, int count, Map<String, String> keys, Build first) {
         starting = first;
-        previous = first;
         losesPower = seed % 3 == 0;
         sim = SimNodes.builder(seed)
                 .nodes(count)
@@ -85,7 +83,6 @@ final class Nodes implements AutoCloseable {
     /** Stops a node in order if it runs, and starts a build on it. */
     void start(String node, Build build) {
         note(node + " starts " + build);
-        previous = build.edition().equals(starting.edition()) ? previous : starting;
         starting = build;
         sim.restart(node);
     }
@@ -126,7 +123,7 @@ final class Nodes implements AutoCloseable {
                 return null;
             }
             stopped = STOPPED.matcher(reasons.toString()).find() ? stopped.plus(STEP) : Duration.ZERO;
-            if (stopped.equals(PATIENCE) && reasons.toString().contains(MERGED_NOTES) && acceptsMerge()) {
+            if (stopped.equals(PATIENCE) && reasons.toString().contains(MERGED_NOTES) && listsOnlyTheMerge()) {
                 note("the operator accepts the merge: " + reasons);
                 sim.node("n1").administration().acceptLoss(DEFAULT_GROUP, TIMEOUT);
                 stopped = Duration.ZERO;
@@ -138,9 +135,10 @@ final class Nodes implements AutoCloseable {
         return fail("neither ready nor stopped: " + reasons);
     }
 
-    /** A consent covers every loss by a release, so the operator gives none to a build that also lacks a field. */
-    boolean acceptsMerge() {
-        return !starting.edition().mayLoseDataOf(previous.edition());
+    private boolean listsOnlyTheMerge() {
+        return release("n1").orElseThrow().nodes().stream()
+                .map(node -> String.valueOf(node.problem()))
+                .allMatch(problem -> !problem.contains("it would lose") || problem.contains(MERGED_NOTES));
     }
 
     /** Begins a call with the argument that the node's own build makes. */

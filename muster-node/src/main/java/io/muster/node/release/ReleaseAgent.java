@@ -362,12 +362,16 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private void advance(ReleaseView view, Switch pending) {
         ReleaseLedger ledger = view.ledger();
         long stalled = group.now() - changedAt;
-        Trial base = view.base();
+        Trial loaded = view.base();
+        Trial base = loaded == null ? null : loaded.without(ledger.consents(group.own()));
+        // Only a node that knows what was accepted may open a release that loses values.
+        boolean defers = ledger.hasUnknownConsent(group.own())
+                && stalled <= Duration.ofMillis(pending.patienceMillis()).toNanos();
         String misread = pending.target() == group.own() ? outline.misread(view) : null;
-        String problem = misread != null || base == null ? misread : base.problem(ledger.acceptsLossBy(group.own()));
+        String problem = misread != null || base == null ? misread : base.problem(defers);
         if (problem != null) {
             abort(pending, problem);
-        } else if (base != null && outline.isSettled(view)) {
+        } else if (base != null && base.losses().isEmpty() && outline.isSettled(view)) {
             propose(new ReleaseEntry.Open(pending.seal()));
         } else if (ledger.active() != 0 && group.desired(view) != pending.target()) {
             abort(pending, "most voters no longer run it");

@@ -15,8 +15,10 @@ import io.muster.release.Switch;
 import io.muster.release.Trial;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -78,9 +80,19 @@ public final class ReleaseCommands {
                 .orElseThrow(() -> refused("no release has failed its trial because it would lose values, and"
                         + " 'muster release force' has listed no loss on this node"))
                 .release();
-        await("the consent was not logged", () -> group.propose(new ReleaseEntry.AcceptLoss(target)), () -> {
+        List<String> before = group.view().ledger().consents(target);
+        Set<Long> terms = new HashSet<>();
+        Runnable propose = () -> {
+            // A second entry could accept a list that a node has announced in answer to the first.
+            var status = group.local().status();
+            if (terms.add(status.term()) || status.applied() >= status.commit()) {
+                group.propose(new ReleaseEntry.AcceptLoss(target));
+            }
+        };
+        await("the consent was not logged", propose, () -> {
             ReleaseLedger ledger = group.view().ledger();
-            return ledger.acceptsLossBy(target) || ledger.active() == target;
+            return (ledger.acceptsLossBy(target) && !ledger.consents(target).equals(before))
+                    || ledger.active() == target;
         });
     }
 
@@ -118,7 +130,7 @@ public final class ReleaseCommands {
         if (!dryRun) {
             List<Payload> base = replayed.base();
             if (base == null) {
-                throw refused("the replay would contradict what callers were told, with " + TailReplay.some(losses)
+                throw refused("the replay would contradict what callers were told, with " + String.join(", ", losses)
                         + ". Start the previous build on one node, or run 'muster release accept-loss' on this node"
                         + " and repeat this command");
             }

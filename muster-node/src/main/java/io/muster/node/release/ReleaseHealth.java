@@ -103,7 +103,7 @@ final class ReleaseHealth {
         }
         String problem = outline.misread(view);
         if (problem == null && trial != null) {
-            problem = trial.problem(view.ledger().acceptsLossBy(group.own()));
+            problem = group.problemOf(trial, view);
         }
         // Conflicts matter only while a replica runs: otherwise no call is made between the two builds.
         return problem != null

@@ -14,8 +14,10 @@ import io.muster.node.state.ReleasedState;
 import io.muster.raft.Membership;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseKey;
+import io.muster.release.Trial;
 import io.muster.wire.NodeKey;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One group that can switch between releases. Thread-safe. */
 final class ReleasedGroup extends GroupAccess {
@@ -49,6 +51,17 @@ final class ReleasedGroup extends GroupAccess {
     /** Returns whether this node uses the development preset, and so must start without an operator's help. */
     boolean isForDevelopment() {
         return node().config().preset() == Preset.DEVELOPMENT;
+    }
+
+    /**
+     * Returns why a trial stops this node's release, or null. A rollout needs no new consent for each node that starts
+     * later: while a replica serves, such a node leaves the decision to one that knows what was accepted.
+     */
+    @Nullable
+    String problemOf(Trial trial, ReleaseView view) {
+        boolean defers = view.ledger().hasUnknownConsent(own())
+                && (!view.announced() || !activePeers().isEmpty());
+        return trial.without(view.ledger().consents(own())).problem(defers);
     }
 
     OutcomeFile outcomes() {

@@ -143,7 +143,7 @@ final class SnapshotKeeper {
         Trial trial = view.trial();
         SnapshotMark mark = group.newestSnapshot();
         long pause = trial == null ? 0 : Math.max(TRIAL_RETRY_NANOS, 20 * trial.nanos());
-        boolean failed = trial != null && trial.problem(view.ledger().acceptsLossBy(group.own())) != null;
+        boolean failed = trial != null && group.problemOf(trial, view) != null;
         // Repeats a failed trial after new commands, which may have removed the data that made it fail.
         boolean repeats = trial != null && failed && group.state().lastCommand() > trial.index();
         boolean outdated = trial != null && !failed && trial.index() < trialIndex;

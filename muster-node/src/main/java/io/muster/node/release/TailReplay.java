@@ -108,7 +108,7 @@ final class TailReplay {
     }
 
     /** Joins the first few texts for a message. */
-    static String some(List<String> texts) {
+    private static String some(List<String> texts) {
         return String.join(", ", texts.subList(0, Math.min(texts.size(), NAMES_MAX)))
                 + (texts.size() > NAMES_MAX ? " and more" : "");
     }

@@ -10,6 +10,7 @@ import io.muster.raft.SnapshotMark;
 import io.muster.release.ReleaseLedger;
 import io.muster.release.Trial;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -122,9 +123,27 @@ final class CheckedReplay {
             findings.add(
                     ReplayFindings.DROPPED, List.of("the switch at index " + ledger.opened() + " with its migrations"));
         }
-        if (loaded != null && !ledger.acceptsLossBy(state.release().id())) {
-            findings.add(ReplayFindings.DROPPED, loaded.losses());
-        }
+        findings.add(ReplayFindings.DROPPED, unaccepted(loaded));
+    }
+
+    private List<String> unaccepted(@Nullable Trial loaded) {
+        return loaded == null
+                ? List.of()
+                : loaded.without(ledger.consents(state.release().id())).losses();
+    }
+
+    /**
+     * Loads the saved result of {@link #run}, and lists the elements that this merges because a write has made them
+     * equal. Returns the merged state, which the switch loads without a further loss, or null if nothing is lost.
+     */
+    @Nullable
+    ReplicatedState merge(InputStream saved) throws IOException {
+        ReplicatedState copy = state.state().sibling();
+        copy.releases().standIn(new ReleaseTracker.StandIn(ledger.active(), ledger.opened(), false));
+        copy.load(saved);
+        Trial loaded = copy.releases().trial();
+        findings.add(ReplayFindings.DROPPED, unaccepted(loaded));
+        return loaded == null || loaded.losses().isEmpty() ? null : copy;
     }
 
     /** Makes the replayed writes count as answered, so that this node can no longer agree to void one. */

@@ -146,13 +146,14 @@ public record ReleaseTasks(
             List<Payload> base = null;
             try {
                 ReplicatedState copy = replay.run(empty -> load(empty, input.from(), progress), progress);
+                List<Payload> saved = save(copy, progress);
+                ReplicatedState merged =
+                        forced ? replay.merge(ChunkBuffer.read(saved, progress::recordProgress)) : null;
                 if (wanted.test(replay.findings())) {
-                    ChunkBuffer out = new ChunkBuffer(chunkBytes);
-                    copy.save(progress.with(out));
                     if (!forced) {
                         replay.claim();
                     }
-                    base = out.finish();
+                    base = merged == null ? saved : save(merged, progress);
                 }
                 return new Replayed(replay.findings(), base);
             } finally {
@@ -161,6 +162,12 @@ public record ReleaseTasks(
                 }
             }
         }));
+    }
+
+    private List<Payload> save(ReplicatedState copy, ApplyProgress progress) throws IOException {
+        ChunkBuffer out = new ChunkBuffer(chunkBytes);
+        copy.save(progress.with(out));
+        return out.finish();
     }
 
     private void load(ReplicatedState empty, @Nullable SnapshotMark mark, ApplyProgress progress) throws IOException {

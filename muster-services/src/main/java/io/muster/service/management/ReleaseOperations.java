@@ -67,7 +67,7 @@ public final class ReleaseOperations {
         Administration.ReleaseStatus status = choose(
                 group,
                 each -> each.progress() != null || each.nodes().stream().anyMatch(node -> node.problem() != null));
-        (status.progress() == null ? holder(status) : replayer(status))
+        (status.progress() == null ? objector(status) : replayer(status))
                 .run(Operation.RELEASES_ACCEPT_LOSS.with(status.group()));
     }
 
@@ -80,6 +80,15 @@ public final class ReleaseOperations {
     public Replay force(@Nullable String group, @Nullable String confirmation) {
         Administration.ReleaseStatus status = choose(group, each -> each.progress() != null);
         return replayer(status).value(Replay.class, Operation.RELEASES_FORCE.with(status.group(), confirmation));
+    }
+
+    /** Prefers a node whose trial has failed, because an earlier Muster logs only one consent for a release. */
+    private Endpoints objector(Administration.ReleaseStatus status) {
+        try {
+            return find(status, "with a problem", node -> node.problem() != null);
+        } catch (ManagementException unreachable) {
+            return holder(status);
+        }
     }
 
     private Endpoints replayer(Administration.ReleaseStatus status) {

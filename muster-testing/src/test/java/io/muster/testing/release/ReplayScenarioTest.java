@@ -106,6 +106,70 @@ class ReplayScenarioTest {
         tills.values().forEach(till -> assertEquals(expected, till.total));
     }
 
+    /** Accepts the loss on the first node of a rollout. Afterwards, each node has that consent in a snapshot. */
+    private void beginLossyRollout(int laterAmount) {
+        start(Edition.FIRST);
+        pay(1);
+        edition = Edition.FORGETFUL;
+        sim.restart("n3");
+        sim.runFor(Duration.ofSeconds(5));
+        assertTrue(reason().contains("lose Till.notes. "), this::reason);
+        acceptLoss();
+        awaitReady();
+        pay(laterAmount);
+        sim.ids().forEach(id -> sim.node(id).administration().snapshot(GROUP, TIMEOUT));
+    }
+
+    @Test
+    void oneConsentServesAWholeRollout() {
+        beginLossyRollout(2);
+        sim.restart("n2");
+        awaitReady();
+        sim.restart("n1");
+        assertTotal(3);
+    }
+
+    @Test
+    void aConsentCoversOnlyTheListedFields() {
+        beginLossyRollout(10);
+        sim.restart("n2");
+        sim.runFor(Duration.ofSeconds(15));
+        String status = sim.node("n1").administration().release(GROUP).toString();
+        assertTrue(status.contains("lose Till.note. "), status);
+        pay(1);
+        assertEquals(12, tills.get("n1").total);
+
+        acceptLoss();
+        awaitReady();
+        sim.restart("n1");
+        assertTotal(12);
+    }
+
+    @Test
+    void aConsentWhoseListNoNodeKnowsIsAskedForAgain() {
+        beginLossyRollout(10);
+        sim.restart("n3");
+        sim.restart("n2");
+        sim.runFor(Duration.ofSeconds(15));
+        String status = sim.node("n1").administration().release(GROUP).toString();
+        assertTrue(status.contains("lose Till.note, Till.notes. "), status);
+
+        acceptLoss();
+        awaitReady();
+        sim.restart("n1");
+        assertTotal(11);
+    }
+
+    @Test
+    void forceListsTheElementsThatItsSwitchMerges() {
+        start(Edition.FIRST);
+        pay(1, 2);
+        crashInto(Edition.MERGING);
+        assertEquals(Map.of("pay", 2L, "dropped: elements of Till.total", 1L), force(true));
+        forceWithAcceptance();
+        assertTotal(2);
+    }
+
     @Test
     void unchangedWritesOfANewClusterNeedNoOperator() {
         start(Edition.FIRST);

@@ -22,7 +22,7 @@ final class Till implements CommandHandler, ApplicationCode, ApplicationCode.Pro
     /** An amount at which each edition but {@code FIXED} fails. */
     static final int COUPON = 7;
 
-    /** An amount that only {@code EXTENDED} and {@code FIXED} know. */
+    /** An amount that the editions with a reach of 1 do not know. */
     static final int NEW = 9;
 
     /** An amount whose result does not show the total. */
@@ -35,7 +35,11 @@ final class Till implements CommandHandler, ApplicationCode, ApplicationCode.Pro
         /** Doubles each amount, which its outline does not show. */
         DOUBLING(1),
         EXTENDED(2),
-        FIXED(3);
+        FIXED(3),
+        /** Reports the loss of one field, and of another from a total of 10. */
+        FORGETFUL(1),
+        /** Loses the odd unit of a total that it loads, as a set loses an element that has become equal to another. */
+        MERGING(4);
 
         final long reach;
 
@@ -116,6 +120,13 @@ final class Till implements CommandHandler, ApplicationCode, ApplicationCode.Pro
     public List<String> adopt(Load load, ApplyContext context) throws IOException {
         load.run();
         total += context != null && migration() != null ? 50 : 0;
+        if (edition == Edition.MERGING && total % 2 == 1) {
+            total--;
+            return List.of("elements of Till.total");
+        }
+        if (edition == Edition.FORGETFUL) {
+            return total < 10 ? List.of("Till.notes") : List.of("Till.note", "Till.notes");
+        }
         return List.of();
     }
 
