@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the nodes of one value in the format of {@link Graphs}. */
@@ -25,9 +26,16 @@ final class GraphReader {
      *
      * @param initial the new instance whose collections are refilled, or null
      * @param assigns whether the decoded members are assigned to the value
+     * @param stored the members that are no links or have been read; null if missing ones need no attention
      */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Node(
-            Object value, Members members, @Nullable Object initial, boolean assigns) {}
+            Object value,
+            Members members,
+            @Nullable Object initial,
+            boolean assigns,
+            boolean @Nullable [] stored,
+            BiConsumer<Object, boolean[]> complete) {}
 
     /** A set or map, and what was put into it. */
     private record Table(Object container, Object content, int capacity) {}
@@ -75,18 +83,30 @@ final class GraphReader {
         return value;
     }
 
-    /** Reads the first occurrence of a node into a new instance, and marks its members in {@code stored}. */
-    Object define(Unpacker in, Members members, Object made, @Nullable Object initial, boolean @Nullable [] stored) {
+    /**
+     * Reads the first occurrence of a node into a new instance, and marks its members and all links in {@code stored}.
+     *
+     * @param complete gets the node later if links prove to be missing, with a mark for each other member
+     */
+    Object define(
+            Unpacker in,
+            Members members,
+            Object made,
+            @Nullable Object initial,
+            boolean @Nullable [] stored,
+            BiConsumer<Object, boolean[]> complete) {
+        boolean[] seen = stored == null ? null : new boolean[stored.length];
         Node node = existing != null && existing.getClass() == made.getClass()
-                ? new Node(existing, members, initial, overwrites)
-                : new Node(made, members, initial, true);
+                ? new Node(existing, members, initial, overwrites, seen, complete)
+                : new Node(made, members, initial, true, seen, complete);
         existing = null;
         in.tuple(2);
         if (nodes.put(in.integer(), node) != null) {
             throw in.malformed("two objects have one id");
         }
         @Nullable Object[] values = members.read(in, initial, stored);
-        for (int i = 0; stored != null && i < stored.length; i++) {
+        for (int i = 0; stored != null && seen != null && i < stored.length; i++) {
+            seen[i] = stored[i] || !members.isLink(i);
             stored[i] |= members.isLink(i);
         }
         return node.assigns ? members.set(node.value, values) : node.value;
@@ -146,6 +166,10 @@ final class GraphReader {
             if (stored[i]) {
                 Objects.requireNonNull(node.members.member(i).setter()).set(node.value, values[i]);
             }
+            stored[i] |= node.stored == null || node.stored[i];
+        }
+        if (node.assigns && !ConstructorRestore.all(stored)) {
+            node.complete.accept(node.value, stored);
         }
     }
 

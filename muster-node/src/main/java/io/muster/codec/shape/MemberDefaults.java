@@ -35,13 +35,16 @@ final class MemberDefaults {
             + "|java/lang/Math\\.random.*|java/util/concurrent/ThreadLocalRandom\\..*"
             + "|java/(util/|security/Secure)Random\\.<init>\\(\\)V");
 
+    private static final String DIFFERS =
+            " would get another value on each node. Initialize it with a constant or with Replayable";
+
     private static final Logger LOG = System.getLogger("io.muster.codec");
 
     private final Class<?> type;
     private final Map<String, Optional<FieldInitializer>> initializers = new ConcurrentHashMap<>();
 
-    // The members whose initializer has passed its check, and those that have had their warning.
-    private final Set<String> repeatable = ConcurrentHashMap.newKeySet();
+    // Whether the initializer of a member has passed its check, and the members that have had their warning.
+    private final Map<String, Boolean> repeatable = new ConcurrentHashMap<>();
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
     // The stored members with which the check has last passed.
     private volatile boolean @Nullable [] passed;
@@ -85,20 +88,34 @@ final class MemberDefaults {
             MethodHandle code = found == null ? null : found.code();
             if (found != null && code != null) {
                 MemberAccess.Factory initializer = MemberAccess.factory(code);
-                if (mayRefuse() && !repeatable.contains(member.name())) {
-                    Object one = new ProbeScope().run(initializer::make);
-                    Object other = new ProbeScope().run(initializer::make);
-                    if (found.uses().stream().anyMatch(MemberDefaults::isLocal)
-                            || digestOf(member, one) != digestOf(member, other)) {
-                        throw differs(in, member);
-                    }
-                    repeatable.add(member.name());
+                if (isRepeatable(member, found, initializer)) {
+                    values[i] = initializer.make();
+                } else {
+                    refuseOrWarn(in, member, describe(member) + DIFFERS);
                 }
-                values[i] = initializer.make();
             } else if (found != null) {
                 onUnknownInitializer(in, member);
             }
         }
+    }
+
+    private boolean isRepeatable(Members.Member member, FieldInitializer found, MemberAccess.Factory initializer) {
+        Boolean known = repeatable.get(member.name());
+        if (known == null) {
+            try {
+                Object one = new ProbeScope().run(initializer::make);
+                Object other = new ProbeScope().run(initializer::make);
+                known = found.uses().stream().noneMatch(MemberDefaults::isLocal)
+                        && digestOf(member, one) == digestOf(member, other);
+            } catch (RuntimeException e) {
+                if (mayRefuse()) {
+                    throw e;
+                }
+                return false;
+            }
+            repeatable.put(member.name(), known);
+        }
+        return known;
     }
 
     private Optional<FieldInitializer> initializerOf(String name) {
@@ -112,6 +129,11 @@ final class MemberDefaults {
     private void onUnknownInitializer(Unpacker in, Members.Member member) {
         String text = describe(member) + " does not get its initial value, because its initializer cannot run alone."
                 + " Move that code to a static method, or add a private constructor without parameters";
+        refuseOrWarn(in, member, text);
+    }
+
+    /** Reports a member that stays zero, null or empty. */
+    private void refuseOrWarn(Unpacker in, Members.Member member, String text) {
         if (mayRefuse()) {
             throw refusal(in, text);
         }
@@ -125,10 +147,7 @@ final class MemberDefaults {
     }
 
     private MalformedValueException differs(Unpacker in, Members.Member member) {
-        return refusal(
-                in,
-                describe(member)
-                        + " would get another value on each node. Initialize it with a constant or with Replayable");
+        return refusal(in, describe(member) + DIFFERS);
     }
 
     /** The refusal of a write counts as local, so that the replicas agree on it before they skip the write. */

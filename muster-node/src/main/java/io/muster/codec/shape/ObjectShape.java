@@ -178,12 +178,16 @@ public final class ObjectShape implements Shape<Object> {
                 ? null
                 : new boolean[members.count()];
         Object value = graph != null && in.pairIsNext() && singleton() == null
-                ? graph.define(in, members, made, made, stored)
+                ? graph.define(in, members, made, made, stored, (node, links) -> addNewMembers(in, node, links))
                 : set(made, members.read(in, made, stored));
-        if (stored != null && defaults.areUnchecked(stored)) {
+        return stored == null ? value : addNewMembers(in, value, stored);
+    }
+
+    private Object addNewMembers(Unpacker in, Object value, boolean[] stored) {
+        if (defaults.areUnchecked(stored)) {
             defaults.check(in, members, stored, this::make);
         }
-        return stored != null && blank ? defaults.complete(in, members, stored, value) : value;
+        return factory instanceof BlankInstances.Blank ? defaults.complete(in, members, stored, value) : value;
     }
 
     /** Returns an instance with the decoded {@code values}, given the result of {@link #make}. */

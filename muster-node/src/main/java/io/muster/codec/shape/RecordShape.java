@@ -165,7 +165,17 @@ public final class RecordShape implements Shape<Object> {
         GraphReader graph = GraphReader.of(in);
         if (graph != null && blank != null && in.pairIsNext()) {
             boolean[] present = new boolean[members.count()];
-            return defaults.complete(in, members, present, graph.define(in, members, blank.make(), null, present));
+            return defaults.complete(
+                    in,
+                    members,
+                    present,
+                    graph.define(
+                            in,
+                            members,
+                            blank.make(),
+                            null,
+                            present,
+                            (node, links) -> defaults.complete(in, members, links, node)));
         }
         long position = in.position();
         NoteReader notes = NoteReader.of(in);

@@ -3,6 +3,7 @@ package io.muster.codec.state;
 import static io.muster.codec.state.SameBuildTest.load;
 import static io.muster.codec.state.SameBuildTest.save;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,9 +79,12 @@ class NewFieldTest {
         }
     }
 
-    @SuppressWarnings("try") // it only marks the load as a trial
     private static <T> T trial(Holder<T> bean) {
-        byte[] snapshot = save(new Holder<Row>() {}, new Row("ann"));
+        return trial(bean, save(new Holder<Row>() {}, new Row("ann")));
+    }
+
+    @SuppressWarnings("try") // it only marks the load as a trial
+    private static <T> T trial(Holder<T> bean, byte[] snapshot) {
         try (Losses unused = Losses.tolerate()) {
             return new ProbeScope().run(() -> load(bean, snapshot));
         }
@@ -117,5 +121,59 @@ class NewFieldTest {
                             .getMessage();
                     assertTrue(message.contains(field), message);
                 });
+    }
+
+    static class Ring {
+        List<Ring> next = new ArrayList<>();
+    }
+
+    static class Spare {
+        List<Spare> next = new ArrayList<>();
+        Ring spare = new Ring();
+
+        Spare(Spare first) {
+            next.add(first);
+        }
+    }
+
+    static class MatchingSpare {
+        List<MatchingSpare> next;
+        Ring spare = new Ring();
+
+        MatchingSpare(List<MatchingSpare> next, Ring spare) {
+            this.next = next;
+            this.spare = spare;
+        }
+    }
+
+    static class Rooted {
+        List<Rooted> next = new ArrayList<>();
+        Rooted root = this;
+
+        Rooted(Rooted first) {
+            next.add(first);
+        }
+    }
+
+    @Test
+    void aNewLinkInACycleGetsItsValueOrIsNamed() {
+        Ring ring = new Ring();
+        ring.next.add(ring);
+        byte[] snapshot = save(new Holder<Ring>() {}, ring);
+
+        Spare loaded = trial(new Holder<Spare>() {}, snapshot);
+        assertEquals(List.of(loaded), loaded.next);
+        assertEquals(List.of(), loaded.spare.next);
+        assertEquals(List.of(), trial(new Holder<MatchingSpare>() {}, snapshot).spare.next);
+        String message = assertThrows(MalformedValueException.class, () -> trial(new Holder<Rooted>() {}, snapshot))
+                .getMessage();
+        assertTrue(message.contains("Rooted.root"), message);
+    }
+
+    @Test
+    void withoutATrialNoReplicaDrawsItsOwnValue() {
+        byte[] snapshot = save(new Holder<Row>() {}, new Row("ann"));
+        assertNull(load(new Holder<Drawn>() {}, snapshot).token);
+        assertTrue(load(new Holder<Rich>() {}, snapshot).active);
     }
 }
