@@ -5,7 +5,6 @@ import static io.muster.lite.DeploymentMessages.assertNamesHold;
 import static io.muster.lite.DeploymentMessages.deploy;
 import static io.muster.lite.DeploymentMessages.deployBoth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.Replayable;
 import io.muster.cdi.Container;
@@ -216,6 +215,24 @@ class DataLossChecksTest {
             }
         }
 
+        public record Lease(long until) {
+            public Lease {
+                if (until < 0 || System.currentTimeMillis() >= until) {
+                    throw new IllegalArgumentException("expired");
+                }
+            }
+        }
+
+        public record Birth(Instant at, boolean planned) {
+            public Birth {
+                if (at.isAfter(Instant.now()) || (planned && at.isBefore(Instant.now()))) {
+                    throw new IllegalArgumentException("impossible");
+                }
+            }
+        }
+
+        final Map<Lease, Birth> others = new HashMap<>();
+
         private final Map<Offer, Note> open = new HashMap<>();
 
         @Replicated
@@ -225,9 +242,11 @@ class DataLossChecksTest {
     }
 
     @Test
-    void aStoredRecordThatChecksTheSystemClockGetsAWarning() {
-        List<String> found = deployBoth(Offers.class);
-        assertEquals(1, found.size(), found::toString);
-        assertTrue(found.getFirst().matches("warning .*MUSTER-1209 Offers.open.* record Offer,.*"), found::toString);
+    void aStoredRecordThatChecksTheSystemClockIsRefusedIfItCertainlyExpires() {
+        assertEquals(
+                List.of("error 1211 Offer", "error 1211 Lease", "warning 1209 Birth"),
+                deployBoth(Offers.class).stream()
+                        .map(line -> line.replaceAll("(\\w+) .*MUSTER-(\\d+) .* record (\\w+),.*", "$1 $2 $3"))
+                        .toList());
     }
 }

@@ -62,6 +62,7 @@ public final class DeploymentErrors {
     public static final String NONDETERMINISTIC_CONSTANT = "MUSTER-1207";
     public static final String DUPLICATE_FIELD_ID = "MUSTER-1208";
     public static final String COMPARATOR_NOT_STORABLE = "MUSTER-1210";
+    public static final String RECORD_EXPIRES = "MUSTER-1211";
 
     // Singletons, schedules, collections and topics
     public static final String NOT_A_SINGLETON_TASK = "MUSTER-1610";

@@ -46,11 +46,16 @@ public final class ReadBack {
                         part instanceof GraphShape || part instanceof JsonShape || part instanceof ValueCodecShape);
     }
 
-    /** Returns the records in a type whose constructors may reject a value later, because of the system clock. */
-    public static List<String> expiringRecords(Shape<?> root) {
+    /**
+     * Returns the records in a type whose constructors may reject a value later, because of the system clock.
+     *
+     * @param certain whether to return those that certainly do, or the others
+     */
+    public static List<String> expiringRecords(Shape<?> root, boolean certain) {
         return ShapeWalk.all(root).stream()
                 .flatMap(part -> part instanceof RecordShape made ? Stream.of(made) : Stream.empty())
                 .filter(made -> made.type().isRecord() && RecordCode.comparesSystemClock(made.type()))
+                .filter(made -> RecordCode.expires(made.type()) == certain)
                 .map(made -> made.type().getSimpleName())
                 .sorted()
                 .toList();

@@ -4,6 +4,8 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.Opcodes;
 import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +19,10 @@ final class RecordCode {
 
     private static final Pattern CLOCK = Pattern.compile("java/time/\\w+\\.now\\((?!Ljava/time/Clock).*"
             + "|java/lang/System\\.currentTimeMillis.*|java/util/Date\\.<init>\\(\\)V");
+
+    /** The comparisons, in the words of {@link #word}, after which the next instruction runs if a time has passed. */
+    private static final Pattern PASSED = Pattern.compile("load now (isBefore true|isAfter false|compare less)"
+            + "|now load (isAfter true|isBefore false|compare greater)");
 
     private static final ClassValue<Boolean> CHECKS = new ClassValue<>() {
         @Override
@@ -59,6 +65,62 @@ final class RecordCode {
         } catch (IOException unknown) {
             return false;
         }
+    }
+
+    /** Returns whether the canonical constructor certainly throws once the system clock has passed a component. */
+    static boolean expires(Class<?> record) {
+        MethodBody body;
+        try {
+            body = ClassFile.of(record).body(constructor(record));
+        } catch (IOException unknown) {
+            return false;
+        }
+        List<MethodBody.Instruction> code = body.instructions();
+        BitSet conditional = new BitSet();
+        for (int at = 0; at < code.size(); at++) {
+            int opcode = code.get(at).opcode();
+            if (opcode == Opcodes.ASTORE || opcode == Opcodes.LSTORE) {
+                // From here on, a variable may hold something other than a component.
+                return false;
+            }
+            if (code.get(at).successors().size() > 1 && opcode != Opcodes.IFNULL) {
+                String test = code.subList(Math.max(0, at - 3), at + 1).stream()
+                        .map(RecordCode::word)
+                        .collect(Collectors.joining(" "));
+                if (!conditional.get(at) && PASSED.matcher(test).matches() && throwsFrom(body, at + 1)) {
+                    return true;
+                }
+                conditional.or(body.controlledBy(at));
+            }
+        }
+        return false;
+    }
+
+    private static boolean throwsFrom(MethodBody body, int start) {
+        int at = start;
+        while (body.instructions().get(at).successors().equals(List.of(at + 1))) {
+            at++;
+        }
+        return body.instructions().get(at).opcode() == Opcodes.ATHROW && !body.mayCatch(at);
+    }
+
+    /** Names an instruction. A branch has the name of the case in which it does not jump. */
+    private static String word(MethodBody.Instruction instruction) {
+        ClassFile.Use use = instruction.use();
+        if (use != null) {
+            return CLOCK.matcher(use.owner() + "." + use.method()).matches()
+                    ? "now"
+                    : use.owner().startsWith("java/time/") && use.name().startsWith("is") ? use.name() : "";
+        }
+        return switch (instruction.opcode()) {
+            case Opcodes.ALOAD, Opcodes.LLOAD -> "load";
+            case Opcodes.LCMP -> "compare";
+            case Opcodes.IFEQ -> "true";
+            case Opcodes.IFNE -> "false";
+            case Opcodes.IFGE, Opcodes.IFGT -> "less";
+            case Opcodes.IFLE, Opcodes.IFLT -> "greater";
+            default -> "";
+        };
     }
 
     /** Returns the name and the descriptor of the canonical constructor. */

@@ -97,8 +97,8 @@ public final class StateField {
     }
 
     /** See {@link ReadBack#expiringRecords}. */
-    public List<String> expiringRecords() {
-        return ReadBack.expiringRecords(codec.shape());
+    public List<String> expiringRecords(boolean certain) {
+        return ReadBack.expiringRecords(codec.shape(), certain);
     }
 
     /** Returns the value of the field in an instance. */

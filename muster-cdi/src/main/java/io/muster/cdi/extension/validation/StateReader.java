@@ -39,7 +39,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the state fields of one class. Reports problems 1202, 1203 and 1205 to 1209. */
+/** Finds the state fields of one class. Reports problems 1202, 1203, 1205 to 1209 and 1211. */
 final class StateReader {
     /** The loggers and locks, which hold no data. */
     private static final Set<String> TOOLS = Set.of(
@@ -187,7 +187,16 @@ final class StateReader {
     }
 
     private void checkClocks(StateField field) {
-        for (String record : field.expiringRecords()) {
+        for (String record : field.expiringRecords(true)) {
+            problems.report(
+                    Severity.HAZARD,
+                    DeploymentErrors.RECORD_EXPIRES,
+                    field.id(),
+                    "holds the record " + record + ", whose constructor rejects a time that the system clock has"
+                            + " passed. No node could then load the state. Use Replayable.now() or"
+                            + " Replayable.clock(), or move the check into the write");
+        }
+        for (String record : field.expiringRecords(false)) {
             problems.warning(
                     DeploymentWarnings.RECORD_READS_CLOCK,
                     field.id(),
