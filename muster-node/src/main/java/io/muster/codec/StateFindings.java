@@ -1,6 +1,7 @@
 package io.muster.codec;
 
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.type.OlderReaders;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -62,9 +63,11 @@ public final class StateFindings implements AutoCloseable {
         if (current == null || current.inspects) {
             return surveyor.apply(states);
         }
-        if (current.survey == null || !states.equals(current.surveyed)) {
+        // The notes of a survey fit only one form of shared objects.
+        Object key = List.of(states, OlderReaders.exist());
+        if (current.survey == null || !key.equals(current.surveyed)) {
             current.survey = surveyor.apply(states);
-            current.surveyed = states;
+            current.surveyed = key;
         }
         return (R) Objects.requireNonNull(current.survey);
     }

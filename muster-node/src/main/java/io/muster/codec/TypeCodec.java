@@ -16,6 +16,7 @@ import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.SharedValues;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Losses;
+import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Resolved;
 import io.muster.platform.ReplayScope;
 import java.lang.reflect.Type;
@@ -367,7 +368,7 @@ public final class TypeCodec<T> {
             return () -> (T) (form == null ? shared.get() : form.unpack().apply(shared.get()));
         }
         try {
-            byte[] bytes = encodeCopy(value);
+            byte[] bytes = encodeWithOrders(value);
             return () -> endCopy(bytes);
         } catch (NotEncodableException e) {
             throw form == null ? e : FailureCodec.ofResult(e, false);
@@ -387,8 +388,23 @@ public final class TypeCodec<T> {
         }
     }
 
-    /** Encodes a value as {@link #copy} does, with the order of its sorted collections. */
+    /**
+     * Encodes a value as {@link #copy} does, with the order of its sorted collections. A node or client of any version
+     * may decode it, so shared objects are repeated as long as they fit {@link Packer#BYTES_MAX}.
+     */
+    @SuppressWarnings("try") // it acts through the current thread
     public byte[] encodeCopy(@Nullable T value) {
+        if (nested) {
+            try (OlderReaders unused = new OlderReaders(true)) {
+                return encodeWithOrders(value);
+            } catch (NotEncodableException tooLarge) {
+                // Any other failure recurs below.
+            }
+        }
+        return encodeWithOrders(value);
+    }
+
+    private byte[] encodeWithOrders(@Nullable T value) {
         Packer out = new Packer();
         out.sortOrders(OrderPolicy.KEEP);
         write(out, value);

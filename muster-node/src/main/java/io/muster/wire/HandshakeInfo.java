@@ -57,6 +57,9 @@ public record HandshakeInfo(
     /** The level from which a node applies a write that sets its group's log time back. */
     public static final int LEVEL_TIME_SET_BACK = 3;
 
+    /** The level from which a node loads a snapshot that holds a shared record only once. */
+    public static final int LEVEL_SHARED_VALUES = 4;
+
     /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.

@@ -1,6 +1,7 @@
 package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Packer;
+import io.muster.codec.type.OlderReaders;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * iteration.
  */
 final class Expansion implements Tracker {
-    // Released versions repeat shared objects, and cannot read SharedValues. Repeats are therefore accepted up to a
-    // ratio, and up to the square of the size within these bounds.
+    // Repeats are accepted up to a ratio, and up to the square of the size within these bounds.
     private static final int RATIO = 64;
     private static final int SQUARE_MIN = 1 << 14;
     private static final int SQUARE_MAX = 1 << 22;
@@ -50,7 +50,8 @@ final class Expansion implements Tracker {
     boolean isExcessive() {
         double factor = mode == Mode.LOGGED ? LOGGED_FACTOR : 1;
         return expanded > RATIO * distinct
-                && expanded > Math.clamp(distinct * distinct, factor * SQUARE_MIN, factor * SQUARE_MAX);
+                && expanded > Math.clamp(distinct * distinct, factor * SQUARE_MIN, factor * SQUARE_MAX)
+                && (mode == Mode.LOGGED || !OlderReaders.mayLoad(expanded));
     }
 
     boolean isRepeated(Object value) {

@@ -17,6 +17,7 @@ import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.shape.ValueCodecShape;
 import io.muster.codec.type.Containers;
+import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Wrappers;
 import java.lang.reflect.Array;
 import java.util.ArrayList;
@@ -320,6 +321,7 @@ final class StateSurvey implements LiveState.Survey {
                     || depth == 0
                     || !shape.equals(known.decodedAs)
                     || Graphs.isWritten(out)
+                    || OlderReaders.exist()
                     || StateFindings.olderMember() != null) {
                 return false;
             }

@@ -16,6 +16,7 @@ import io.muster.raft.Payload;
 import io.muster.raft.Status;
 import io.muster.release.ApplicationBuild;
 import io.muster.wire.Call;
+import io.muster.wire.HandshakeInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -43,6 +44,10 @@ final class StateTraffic {
         this.group = group;
         this.outlets = outlets;
         this.status = status;
+        group.state().findOlderReadersWith(members -> group.node()
+                .peerAdmission()
+                .peerRegistry()
+                .hasMetMemberBelow(HandshakeInfo.LEVEL_SHARED_VALUES, Membership.decode(members)));
         ApplicationBuild build = group.state().detector() != null
                 ? ApplicationBuild.of(group.state().handler())
                 : null;

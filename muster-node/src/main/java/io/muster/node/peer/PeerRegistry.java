@@ -378,4 +378,12 @@ public final class PeerRegistry {
         }
         return null;
     }
+
+    /** Like {@link #memberBelow}, but a member does not count before its first handshake with this process. */
+    public boolean hasMetMemberBelow(int level, Membership members) {
+        return members.members().stream().anyMatch(member -> {
+            HandshakeInfo last = of(member.key());
+            return member.key() != self && last != null && last.level() < level && !last.witness();
+        });
+    }
 }

@@ -8,6 +8,7 @@ import io.muster.apply.Applied;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.WriteFailedException;
+import io.muster.codec.type.OlderReaders;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.DivergenceContext;
@@ -32,6 +33,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile long duplicates;
     private volatile int sessions;
     private volatile boolean awaited;
+    private volatile Predicate<Payload> olderReaders = any -> false;
 
     private volatile boolean appliedBulk;
     // The last computed digest, cached so that repeated status requests at the same index are cheap.
@@ -349,16 +352,37 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
      * Returns a point-in-time view of the state that another thread can write to a snapshot, or null if the state
      * machine does not support that. Call only on the thread that applies entries.
      */
+    @SuppressWarnings("try") // it acts through the current thread
     @Nullable
     StateWriter freeze() {
-        return GuardedWriter.capture(state::freeze, notices.environment());
+        boolean older = hasOlderReaders();
+        try (OlderReaders unused = new OlderReaders(older)) {
+            StateWriter frozen = GuardedWriter.capture(state::freeze, notices.environment());
+            return frozen == null || !older
+                    ? frozen
+                    : out -> {
+                        try (OlderReaders unusedLater = new OlderReaders(true)) {
+                            frozen.write(out);
+                        }
+                    };
+        }
+    }
+
+    /** Sets the thread-safe test of whether an encoded membership includes {@link OlderReaders}. */
+    public void findOlderReadersWith(Predicate<Payload> test) {
+        olderReaders = test;
+    }
+
+    private boolean hasOlderReaders() {
+        return members.size() > 0 && olderReaders.test(members);
     }
 
     /** Writes the state to a snapshot on the thread that runs commands. Commands wait, but reads can run. */
     @Override
+    @SuppressWarnings("try") // it acts through the current thread
     public void save(OutputStream out) throws IOException {
         LockedSection section = LockedSection.enter();
-        try {
+        try (OlderReaders unused = new OlderReaders(hasOlderReaders())) {
             new GuardedWriter(state::save, notices.environment()).write(out);
         } finally {
             Thread.interrupted();

@@ -3,6 +3,7 @@ package io.muster.codec.state;
 import static io.muster.codec.state.SameBuildTest.load;
 import static io.muster.codec.state.SameBuildTest.save;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +12,9 @@ import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.codec.shape.Graphs;
 import io.muster.codec.state.SameBuildTest.Holder;
+import io.muster.codec.type.OlderReaders;
 import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
 import java.io.ByteArrayInputStream;
@@ -167,5 +170,35 @@ class ManyPathsTest {
         Precopy.load(new ByteArrayInputStream(copy.toByteArray()), new TreeMap<>(Map.of("", target)))
                 .loadChanges(() -> target.read(new Unpacker(changes.toByteArray())));
         assertEquals(fields(from).digest(from), fields(to).digest(to));
+    }
+
+    @Test
+    @SuppressWarnings("try") // it acts through the current thread
+    void anOlderMemberGetsATreeUnlessNoHeapCouldHoldIt() {
+        BinaryOperator<Pair> next = (a, b) -> new Pair(a, Optional.ofNullable(b));
+        List<Pair> few = ladder(20, next);
+        List<Pair> deferred = new ArrayList<>(Collections.nCopies(Packer.DEFERRED_MIN, null));
+        deferred.addAll(few);
+        for (List<Pair> pairs : List.of(few, deferred)) {
+            assertTrue(sharesRecords(pairs));
+            try (OlderReaders unused = new OlderReaders(true)) {
+                assertFalse(sharesRecords(pairs));
+                assertTrue(sharesRecords(ladder(60, next)));
+            }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // only a reference keeps the identity of a record
+    private static boolean sharesRecords(List<Pair> pairs) {
+        List<Pair> loaded = load(new Pairs(), save(new Pairs(), pairs));
+        return loaded.getLast().first() == loaded.get(loaded.size() - 2);
+    }
+
+    @Test
+    void theResultOfARemoteReadIsATreeIfThatFits() {
+        TypeCodec<Object> codec = codec(new Pairs());
+        BinaryOperator<Pair> next = (a, b) -> new Pair(a, Optional.ofNullable(b));
+        assertFalse(Graphs.mayBeIn(codec.encodeCopy(ladder(20, next))));
+        assertTrue(Graphs.mayBeIn(codec.encodeCopy(ladder(32, next))));
     }
 }
