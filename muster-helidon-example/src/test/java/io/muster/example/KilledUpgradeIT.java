@@ -34,8 +34,7 @@ class KilledUpgradeIT {
     private static final String JSON = "application/json";
 
     private final Load puts = new Load((client, round) -> client.put("/kv/key" + round, "value" + round));
-    private final Load appends =
-            new Load((client, round) -> client.post("/kv/list/append", TEXT, "" + round, "append" + round));
+    private final Load appends = new Load(KilledUpgradeIT::append);
     private final Load additions =
             new Load((client, round) -> client.post("/counters/sum/add?delta=1", TEXT, "", "add" + round));
     private final Load transfers = new Load((client, round) -> client.post(
@@ -88,6 +87,13 @@ class KilledUpgradeIT {
                 throw cluster.failure(e);
             }
         }
+    }
+
+    /** The route takes no idempotency key, so a caller must look whether its unanswered call was applied. */
+    private static Answer append(NodeClient client, int round) {
+        Answer list = client.get("/kv/list");
+        boolean absent = list.ok() ? !("," + list.field("value")).endsWith("," + round) : list.code() == 404;
+        return absent ? client.post("/kv/list/append", TEXT, "" + round, "") : list;
     }
 
     private Path install(Path jar) throws IOException {
