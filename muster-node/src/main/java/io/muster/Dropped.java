@@ -16,6 +16,9 @@ import java.lang.annotation.Target;
  *
  * <p>On a replicated bean it also retires a write that only snapshots cover, as in {@code @Dropped("repair(int)")}.
  *
+ * <p>On any bean it gives up the stored name of a consumer, schedule, job or other work that the build replaces, as in
+ * {@code @Dropped("Billing.charge")}.
+ *
  * <p>Without it, a removal causes a warning. A removal together with an addition is refused, because it may
  * be a rename; see {@link Formerly}.
  */

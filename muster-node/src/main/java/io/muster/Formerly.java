@@ -9,6 +9,7 @@ import java.lang.annotation.Target;
 /**
  * Gives the earlier name of a renamed field, record component, enum constant, sealed variant, state class, exception
  * class, or method of a replicated bean. An exception that has moved to another package takes its earlier binary name.
+ * An adopted schedule takes the earlier binary name of its class, a dot and the earlier name of its method.
  *
  * <pre>{@code
  * record Line(String sku, @Formerly("n") int quantity) {}

@@ -12,6 +12,9 @@ import java.lang.annotation.Target;
  * Runs a method of a bean on a schedule, on one node of the cluster. The method has no parameter or one
  * {@link io.muster.service.schedule.ScheduledRun}, and runs in a request context.
  *
+ * <p>A direct call of the method can overlap a scheduled run. Use
+ * {@link io.muster.service.schedule.ClusterSchedules#trigger} instead.
+ *
  * <p>Set exactly one of {@link #cron} and {@link #every}; the value {@code off} disables the schedule. The times, the
  * zone and {@link #skipIfOlderThan} may come from configuration, as {@code ${key}} or {@code ${key:default}}.
  */
@@ -27,6 +30,12 @@ public @interface ClusterScheduled {
 
     /** {@return a fixed rate, such as {@code 5m}} */
     String every() default "";
+
+    /**
+     * {@return whether a fixed rate first runs at its first deployment, and not one period later} A restart adds no
+     * run.
+     */
+    boolean runAtOnce() default false;
 
     /** {@return the zone of the cron expression, such as {@code Europe/Oslo}} */
     String zone() default "UTC";

@@ -6,14 +6,15 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.Json;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 
-/** REST route that shows what a schedule has run and skipped. */
+/** REST routes that show what a schedule has run and skipped, and that run it now. */
 @ApplicationScoped
-@Path("/schedules/{name}/records")
+@Path("/schedules/{name}")
 public class ScheduleResource {
     private final ClusterSchedules schedules;
 
@@ -23,8 +24,19 @@ public class ScheduleResource {
         this.schedules = schedules;
     }
 
+    /** Requests one extra run. Unlike a direct call of the task, it never overlaps another run. */
+    @POST
+    @Path("runs")
+    public Response runNow(@PathParam("name") String name) {
+        return Rest.checked(() -> {
+            schedules.trigger(name);
+            return Response.accepted().build();
+        });
+    }
+
     /** Returns the last 100 records, oldest first. */
     @GET
+    @Path("records")
     public Response records(@PathParam("name") String name) {
         var records = Json.createArrayBuilder();
         for (RunRecord record : Rest.checked(() -> schedules.records(name))) {

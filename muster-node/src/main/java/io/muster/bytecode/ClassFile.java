@@ -309,7 +309,7 @@ public final class ClassFile {
     }
 
     /** Returns the string constants. */
-    List<String> strings() {
+    public List<String> strings() {
         return IntStream.range(1, constants.length)
                 .filter(constant -> tag(constant) == STRING)
                 .mapToObj(this::text)

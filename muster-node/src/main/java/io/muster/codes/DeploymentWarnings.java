@@ -28,6 +28,7 @@ public final class DeploymentWarnings {
     public static final String APPLY_BATCH_WITHOUT_RESTORE = "MUSTER-1606";
     public static final String MEMBER_FEATURE_ON_CLIENT = "MUSTER-1608";
     public static final String QUARKUS_SCHEDULED = "MUSTER-1615";
+    public static final String SCHEDULE_CALLED = "MUSTER-1619";
     public static final String UNKNOWN_ENTITY_PROPERTY = "MUSTER-1639";
     public static final String JPA_ENTITY = "MUSTER-1680";
 

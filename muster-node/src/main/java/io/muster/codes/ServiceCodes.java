@@ -167,6 +167,9 @@ public final class ServiceCodes {
     public static final String BUDGET_WARNING = "MUSTER-0994";
     public static final String HEAP_TOO_SMALL = "MUSTER-0995";
 
+    // Stored names
+    public static final String STORED_NAME_CHANGED = "MUSTER-0979";
+
     // Clients
     public static final String TRANSIENT_TOPIC_ON_CLIENT = "MUSTER-0974";
     public static final String ROUTE_ON_CLIENT = "MUSTER-0996";

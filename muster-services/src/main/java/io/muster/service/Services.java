@@ -393,6 +393,9 @@ public final class Services implements AutoCloseable {
         if (type == WorkflowModule.class) {
             return type.cast(enabled(Service.WORKFLOWS));
         }
+        if (type == TaskModule.class) {
+            return type.cast(enabled(Service.LOCKS));
+        }
         if (type == TopicModule.class) {
             return type.cast(enabled(Service.TOPICS));
         }

@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import io.muster.Formerly;
 import io.muster.Host;
 import io.muster.service.Services;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The locks that this node holds for adopted methods, which another scheduler calls on every node. */
 @ApplicationScoped
@@ -22,8 +24,17 @@ public class AdoptedLocks {
     /** Called by the container. */
     public AdoptedLocks() {}
 
+    /** Returns the name of a method's lock. A former name without a class is that of a write, and does not count. */
+    static String name(Method method) {
+        Formerly formerly = method.getAnnotation(Formerly.class);
+        return Stream.of(formerly == null ? new String[0] : formerly.value())
+                .filter(name -> name.contains("."))
+                .findFirst()
+                .orElse(method.getDeclaringClass().getName() + "." + method.getName());
+    }
+
     void campaign(Services services, Method method) {
-        String name = method.getDeclaringClass().getName() + "." + method.getName();
+        String name = name(method);
         String bounded = name.length() <= NAME_MAX ? name : name.substring(name.length() - NAME_MAX);
         Host host = services.node().host();
         String overload = method.getParameterCount() == 0 ? "" : "/" + method.getParameterCount();

@@ -7,6 +7,7 @@ import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.builds.StoredName.Kind;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -93,6 +94,15 @@ public final class AdoptionBinding implements ServiceBinding {
             }
             inspection.enable(Service.LOCKS);
             methods.add(method);
+            inspection
+                    .names()
+                    .add(
+                            Kind.ADOPTED_SCHEDULE,
+                            "",
+                            AdoptedLocks.name(method),
+                            true,
+                            bean,
+                            bean.getSimpleName() + "." + method.getName());
             if (!interceptable(method)) {
                 inspection
                         .problems()

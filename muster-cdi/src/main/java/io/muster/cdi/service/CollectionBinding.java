@@ -9,6 +9,7 @@ import io.muster.service.Services;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.CollectionTypes;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.builds.StoredName.Kind;
 import jakarta.inject.Named;
 import jakarta.inject.Qualifier;
 import java.lang.reflect.Type;
@@ -67,6 +68,7 @@ final class CollectionBinding implements ServiceBinding {
         }
         try {
             types.describe(site.type());
+            inspection.names().add(Kind.COLLECTION, name, site);
             InjectionSite other = byName.putIfAbsent(Names.check("collection", name), site);
             (readOnly == null ? writable : readable).add(name);
             if (other != null && !other.type().equals(site.type())) {

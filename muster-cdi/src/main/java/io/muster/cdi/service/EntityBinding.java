@@ -23,6 +23,7 @@ import io.muster.service.entity.Rpc;
 import io.muster.service.entity.ShardGroupResolver;
 import io.muster.service.entity.internal.EntityModel;
 import io.muster.service.entity.internal.EntityOverrides;
+import io.muster.service.internal.builds.StoredName.Kind;
 import io.muster.service.sharding.internal.ShardLayout;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.enterprise.event.Event;
@@ -33,6 +34,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -138,6 +140,8 @@ final class EntityBinding implements ServiceBinding {
             new EntityOverrides(inspection.config()).apply(type, new ShardLayout(inspection.config()));
             EntityModel model = new EntityModel(type, new Codecs(), problems::error);
             model.sqlMethods().forEach(method -> checkSql(method, members, inspection));
+            inspection.names().add(Kind.ENTITY, bean, entity.name());
+            members.forEach(member -> addMethodNames(type.name(), member, inspection.names()));
             Found other = types.putIfAbsent(type.name(), new Found(bean, type, model));
             if (other != null) {
                 problems.error(
@@ -147,6 +151,26 @@ final class EntityBinding implements ServiceBinding {
             }
         } catch (IllegalArgumentException | ServiceException e) {
             problems.error(DeploymentErrors.ENTITY_OPTIONS, where, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void addMethodNames(String entity, Class<?> bean, DeclaredNames names) {
+        for (Method method : apis(bean).stream()
+                .flatMap(api -> Stream.of(api.getMethods()))
+                .sorted(Comparator.comparing(Method::toString))
+                .toList()) {
+            Rpc rpc = method.getAnnotation(Rpc.class);
+            if (rpc != null) {
+                String name = rpc.name().isEmpty() ? method.getName() : rpc.name();
+                String where = method.getDeclaringClass().getSimpleName() + "." + method.getName();
+                names.add(
+                        Kind.ENTITY_METHOD,
+                        entity,
+                        name,
+                        rpc.persisted() && rpc.name().isEmpty(),
+                        bean,
+                        where);
+            }
         }
     }
 

@@ -24,6 +24,7 @@ public final class Inspection {
     private final MusterConfig config;
     private final Function<String, Optional<String>> properties;
     private final Problems problems;
+    private final DeclaredNames names = new DeclaredNames();
     private final Set<Service> enabled = EnumSet.noneOf(Service.class);
     private final List<DatabaseUser> databaseUsers = new ArrayList<>();
 
@@ -55,6 +56,10 @@ public final class Inspection {
 
     List<DatabaseUser> databaseUsers() {
         return databaseUsers;
+    }
+
+    DeclaredNames names() {
+        return names;
     }
 
     Set<Service> enabled() {

@@ -10,6 +10,7 @@ import io.muster.cdi.extension.model.Overrides;
 import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.builds.StoredName.Kind;
 import io.muster.service.job.JobOptions;
 import io.muster.service.job.Jobs;
 import io.muster.service.job.StoredSchedules;
@@ -91,6 +92,7 @@ final class JobBinding implements ServiceBinding {
                     AttemptOptions.of(method, job, inspection));
             Duration keyWindow = AttemptOptions.keyWindow(job.keyWindow(), inspection);
             var unused = JobClient.add(trial, bean, method, options, keyWindow, arguments -> null);
+            inspection.names().add(Kind.JOB, bean, method, job.name());
             jobs.add(new Found(bean, method, options, keyWindow));
         } catch (IllegalArgumentException e) {
             inspection

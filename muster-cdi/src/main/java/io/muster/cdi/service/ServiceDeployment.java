@@ -15,6 +15,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.WorkGate;
 import io.muster.service.internal.WorkflowThread;
+import io.muster.service.internal.builds.RenameCheck;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
@@ -42,14 +43,17 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceDeployment implements Addon.Deployed {
     private final List<ServiceBinding> bindings;
     private final Supplier<Services> factory;
-    private final boolean test;
+    private final MusterConfig config;
+    private final DeclaredNames names;
     private final AtomicBoolean started = new AtomicBoolean();
     private volatile Services services;
+    private volatile Optional<RenameCheck> renames = Optional.empty();
     private volatile @Nullable ResettableHandles handles;
     private @Nullable BeanAccess beanAccess;
 
-    private ServiceDeployment(List<ServiceBinding> bindings, Supplier<Services> factory, boolean test) {
-        this.test = test;
+    private ServiceDeployment(List<ServiceBinding> bindings, Supplier<Services> factory, Inspection inspection) {
+        this.config = inspection.config();
+        this.names = inspection.names();
         this.bindings = bindings;
         this.factory = factory;
         this.services = factory.get();
@@ -98,6 +102,8 @@ public final class ServiceDeployment implements Addon.Deployed {
             Problems problems) {
         Inspection inspection = new Inspection(config, properties, problems);
         enableConfigured(inspection);
+        inspection.names().addClasses(beans);
+        inspection.names().addClasses(injected);
         List<ServiceBinding> bindings = newBindings();
         for (Class<?> bean : sorted(beans)) {
             bindings.forEach(binding -> binding.inspect(bean, inspection));
@@ -110,7 +116,7 @@ public final class ServiceDeployment implements Addon.Deployed {
         bindings.forEach(binding -> binding.finish(inspection));
         List<Service> enabled = List.copyOf(inspection.enabled());
         ServiceDeployment deployment =
-                new ServiceDeployment(bindings, () -> Services.prepare(config, enabled), TestDoubles.enabled(config));
+                new ServiceDeployment(bindings, () -> Services.prepare(config, enabled), inspection);
         Set<String> names = new HashSet<>();
         deployment.namedBeans().stream()
                 .filter(bean -> !bean.readOnly() && !names.add(bean.name()))
@@ -201,6 +207,8 @@ public final class ServiceDeployment implements Addon.Deployed {
 
     @Override
     public void declare(BeanContainer container) {
+        renames = names.check(config);
+        renames.ifPresent(RenameCheck::beforeStart);
         container.createInstance().select(ServiceRuntime.class).get().declare(this);
         BeanAccess access = access(container);
         bindings.forEach(binding -> binding.declare(services, access));
@@ -213,6 +221,7 @@ public final class ServiceDeployment implements Addon.Deployed {
     public void attach(MusterNode node, BeanContainer container) {
         services.unwrap(WorkGate.class).close();
         services.attach(node);
+        renames.ifPresent(check -> check.afterStart(node, level -> names.storedTasks(services, level)));
         if (node.config().client()) {
             describeClient();
         }
@@ -237,7 +246,7 @@ public final class ServiceDeployment implements Addon.Deployed {
 
     private synchronized BeanAccess access(BeanContainer container) {
         if (beanAccess == null) {
-            beanAccess = new BeanAccess(container, test);
+            beanAccess = new BeanAccess(container, TestDoubles.enabled(config));
         }
         return beanAccess;
     }

@@ -9,6 +9,7 @@ import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Names;
+import io.muster.service.internal.builds.StoredName.Kind;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ClusterSchedules;
 import io.muster.service.schedule.ClusterSingletons;
@@ -53,6 +54,7 @@ final class TaskBinding implements ServiceBinding {
     public void inspect(Class<?> bean, Inspection inspection) {
         ClusterSingleton singleton = bean.getAnnotation(ClusterSingleton.class);
         if (singleton != null) {
+            inspection.names().add(Kind.SINGLETON, bean, singleton.name());
             inspection.enable(Service.LOCKS);
             singleton(
                     bean, singleton.name().isEmpty() ? bean.getSimpleName() : singleton.name(), inspection.problems());
@@ -95,6 +97,10 @@ final class TaskBinding implements ServiceBinding {
         }
         try {
             Schedule schedule = schedule(annotation, inspection);
+            inspection.names().add(Kind.SCHEDULE, bean, method, annotation.name());
+            if (schedule == null) {
+                inspection.names().markUnscheduled(name);
+            }
             if (validName("schedule", name, where, problems) && schedule != null) {
                 Scheduled found = new Scheduled(bean, method, schedule);
                 Scheduled other = schedules.putIfAbsent(name, found);
@@ -124,6 +130,7 @@ final class TaskBinding implements ServiceBinding {
         return times.withMisfire(annotation.misfire())
                 .withSkipIfOlderThan(duration("skipIfOlderThan", inspection.expand(annotation.skipIfOlderThan())))
                 .withNextRun(annotation.nextRun())
+                .withRunAtOnce(annotation.runAtOnce())
                 .withRerun(annotation.rerun());
     }
 

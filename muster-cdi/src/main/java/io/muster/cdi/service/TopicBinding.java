@@ -12,6 +12,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.WriteScope;
+import io.muster.service.internal.builds.StoredName.Kind;
 import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
@@ -91,6 +92,9 @@ final class TopicBinding implements ServiceBinding {
                 throw new IllegalArgumentException("does not say which topic it wants. Add @Named(\"...\")");
             }
             use(new Key(name, site.rawType() == DurableTopic.class), argument(site.type()), site.where());
+            if (site.rawType() == DurableTopic.class) {
+                inspection.names().add(Kind.TOPIC, name, site);
+            }
             InjectionSite other = injected.putIfAbsent(name, site);
             if (other != null && other.rawType() != site.rawType()) {
                 throw new IllegalArgumentException(
@@ -109,6 +113,7 @@ final class TopicBinding implements ServiceBinding {
                 }
                 String topic = inspection.expand(stream.topic());
                 use(new Key(topic, true), stream.events(), bean.getSimpleName());
+                inspection.names().addValues(topic, stream.events(), bean);
                 feeds.put(topic, new ChangeSource.Feed(topic, stream.events(), MessageType.of(stream.events())));
             });
         }
@@ -146,6 +151,12 @@ final class TopicBinding implements ServiceBinding {
         }
         Type type = wrapped ? argument(parameter) : parameter;
         use(key, type, where);
+        if (key.durable) {
+            inspection
+                    .names()
+                    .add(Kind.CONSUMER, key.topic, name, annotation.name().isEmpty(), bean, where);
+            inspection.names().addValues(key.topic, type, bean);
+        }
         consumers.add(new Consumer(bean, method, key, name, type, wrapped, options(annotation, inspection)));
     }
 

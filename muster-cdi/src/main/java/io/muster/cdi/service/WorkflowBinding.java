@@ -11,6 +11,7 @@ import io.muster.codes.DeploymentErrors;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.builds.StoredName.Kind;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.work.internal.WorkflowModule;
 import io.muster.service.workflow.ActivityOptions;
@@ -21,6 +22,7 @@ import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Ending;
 import io.muster.service.workflow.internal.WorkflowCatalog;
+import io.muster.service.workflow.internal.bytecode.ReceiveCalls;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.NormalScope;
 import jakarta.enterprise.event.Event;
@@ -142,6 +144,9 @@ final class WorkflowBinding implements ServiceBinding {
             Duration keyWindow = AttemptOptions.keyWindow(annotation.keyWindow(), inspection);
             trial.add(bean, options, keyWindow, replay -> new Ending.Parked("", null, -1));
             workflows.put(bean, options);
+            inspection.names().add(Kind.WORKFLOW, bean, annotation.name());
+            ReceiveCalls.scan(
+                    bean, (signal, type) -> inspection.names().addValues(options.name() + "/" + signal, type, bean));
             if (keyWindow != null) {
                 keyWindows.put(bean, keyWindow);
             }
@@ -173,6 +178,7 @@ final class WorkflowBinding implements ServiceBinding {
             String name = annotation.name().isEmpty() ? where : annotation.name();
             ActivityOptions options = AttemptOptions.of(method, annotation, inspection);
             trial.add(name, options, bean, method, arguments -> null);
+            inspection.names().add(Kind.ACTIVITY, bean, method, annotation.name());
             activities.add(new Found(bean, method, name, options));
         } catch (IllegalArgumentException e) {
             problems.error(DeploymentErrors.ACTIVITY_OPTIONS, where, String.valueOf(e.getMessage()));

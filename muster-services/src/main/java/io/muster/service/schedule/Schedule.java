@@ -25,6 +25,7 @@ public final class Schedule {
     private final Duration skipIfOlderThan;
     private final NextRun nextRun;
     private final boolean rerun;
+    private final boolean runAtOnce;
 
     private Schedule(
             Function<Instant, Optional<Instant>> times,
@@ -32,17 +33,19 @@ public final class Schedule {
             Misfire misfire,
             Duration skipIfOlderThan,
             NextRun nextRun,
-            boolean rerun) {
+            boolean rerun,
+            boolean runAtOnce) {
         this.times = times;
         this.description = description;
         this.misfire = Objects.requireNonNull(misfire, "misfire");
         this.skipIfOlderThan = skipIfOlderThan;
         this.nextRun = Objects.requireNonNull(nextRun, "nextRun");
         this.rerun = rerun;
+        this.runAtOnce = runAtOnce;
     }
 
     private static Schedule of(Function<Instant, Optional<Instant>> times, String description) {
-        return new Schedule(times, description, Misfire.LATEST, Duration.ofDays(1), NextRun.FROM_SCHEDULE, true);
+        return new Schedule(times, description, Misfire.LATEST, Duration.ofDays(1), NextRun.FROM_SCHEDULE, true, false);
     }
 
     /**
@@ -87,7 +90,7 @@ public final class Schedule {
      * @param policy {@link Misfire#LATEST} by default
      */
     public Schedule withMisfire(Misfire policy) {
-        return new Schedule(times, description, policy, skipIfOlderThan, nextRun, rerun);
+        return new Schedule(times, description, policy, skipIfOlderThan, nextRun, rerun, runAtOnce);
     }
 
     /**
@@ -99,7 +102,7 @@ public final class Schedule {
         if (!limit.isPositive()) {
             throw new IllegalArgumentException("skipIfOlderThan of " + limit + " skips every run: use a positive time");
         }
-        return new Schedule(times, description, misfire, limit, nextRun, rerun);
+        return new Schedule(times, description, misfire, limit, nextRun, rerun, runAtOnce);
     }
 
     /**
@@ -108,7 +111,7 @@ public final class Schedule {
      * @param from {@link NextRun#FROM_SCHEDULE} by default
      */
     public Schedule withNextRun(NextRun from) {
-        return new Schedule(times, description, misfire, skipIfOlderThan, from, rerun);
+        return new Schedule(times, description, misfire, skipIfOlderThan, from, rerun, runAtOnce);
     }
 
     /**
@@ -117,7 +120,22 @@ public final class Schedule {
      * @param repeat true, the default, for at most three attempts; false to record such a run as lost
      */
     public Schedule withRerun(boolean repeat) {
-        return new Schedule(times, description, misfire, skipIfOlderThan, nextRun, repeat);
+        return new Schedule(times, description, misfire, skipIfOlderThan, nextRun, repeat, runAtOnce);
+    }
+
+    /**
+     * {@return a copy of a fixed rate whose first run does or does not wait for a period} The first run is that of the
+     * cluster: a restart or a deployment adds none.
+     *
+     * @param atOnce true to run as soon as the cluster first sees the schedule; false by default
+     * @throws IllegalArgumentException if it is true for a cron expression
+     */
+    public Schedule withRunAtOnce(boolean atOnce) {
+        if (atOnce && description.startsWith("cron ")) {
+            throw new IllegalArgumentException(
+                    "runAtOnce needs a period. Use every in place of cron, or remove runAtOnce");
+        }
+        return new Schedule(times, description, misfire, skipIfOlderThan, nextRun, rerun, atOnce);
     }
 
     /**
@@ -147,6 +165,11 @@ public final class Schedule {
     /** {@return whether a run whose node failed is repeated} */
     public boolean rerun() {
         return rerun;
+    }
+
+    /** {@return whether the first run is due as soon as the cluster first sees the schedule} */
+    public boolean runAtOnce() {
+        return runAtOnce;
     }
 
     /** {@return the times, such as {@code every 5m} or {@code cron 0 30 2 * * * Europe/Oslo}} */

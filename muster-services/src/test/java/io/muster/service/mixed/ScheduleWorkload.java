@@ -45,7 +45,10 @@ final class ScheduleWorkload implements Workload {
 
     @Override
     public void install(Services services) {
-        Schedule schedule = Schedule.every(PERIOD).withMisfire(Misfire.ALL);
+        // The nodes disagree about the first run, as during the rollout that adds the option.
+        Schedule schedule = Schedule.every(PERIOD)
+                .withMisfire(Misfire.ALL)
+                .withRunAtOnce(!services.node().id().equals("n1"));
         registrations.put(services.node().id(), services.schedules().register(NAME, schedule, run -> {
             begun.computeIfAbsent(run.scheduledTime(), unused -> new ArrayList<>())
                     .add(run.attempt());

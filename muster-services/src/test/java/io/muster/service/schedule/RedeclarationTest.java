@@ -61,6 +61,23 @@ class RedeclarationTest {
         assertTrue(skippedAfterAChange().count() >= 8);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyTheFirstDeclarationRunsAtOnce(boolean fromEnd) throws Exception {
+        Schedule schedule = Schedule.every(Duration.ofSeconds(30))
+                .withRunAtOnce(true)
+                .withMisfire(Misfire.SKIP)
+                .withNextRun(fromEnd ? NextRun.FROM_END : NextRun.FROM_SCHEDULE);
+        runFor(5, schedule, run -> {});
+        assertEquals(1, schedules.records("job").size());
+        runFor(5, schedule, run -> {});
+        assertEquals(1, schedules.records("job").size());
+        runFor(30, schedule, run -> {});
+        assertEquals(
+                List.of(RunRecord.Outcome.OK, RunRecord.Outcome.OK),
+                schedules.records("job").stream().map(RunRecord::outcome).toList());
+    }
+
     @Test
     void aRunThatThrowsWhileItsNodeStopsIsRepeated() throws Exception {
         runFor(5, EACH_SECOND, run -> {

@@ -72,6 +72,7 @@ public final class ServiceAddon implements Addon {
     @Override
     public void checkCode(Collection<Class<?>> beans, BeanContainer container, Problems problems) {
         WorkflowCodeCheck.check(beans, container, problems);
+        ScheduleCallCheck.check(beans, container, problems);
     }
 
     @Override

@@ -4,19 +4,14 @@ import io.muster.MusterConfig;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
-import io.muster.log.AtomicFiles;
-import io.muster.log.FileDevice;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceCodecs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a {@link BuildHistory} in the data directory: its encoded entries, and then their checksum. */
@@ -31,9 +26,7 @@ final class HistoryFile {
     private boolean warned;
 
     HistoryFile(MusterConfig config) {
-        Path directory = config.storage().dataDirectory();
-        // Without a node.id file, the node's storage is not on the file system, and the history stays in memory.
-        file = directory != null && Files.exists(directory.resolve("node.id")) ? directory.resolve(NAME) : null;
+        file = CheckedFile.locate(config, NAME);
     }
 
     /** Merges the stored entries into a history. A damaged file is ignored, because the other nodes have copies. */
@@ -42,11 +35,7 @@ final class HistoryFile {
             return;
         }
         try {
-            byte[] bytes = Files.readAllBytes(file);
-            byte[] body = Arrays.copyOf(bytes, Math.max(0, bytes.length - Integer.BYTES));
-            if (!Arrays.equals(bytes, withChecksum(body))) {
-                throw new IOException("its checksum is wrong");
-            }
+            byte[] body = CheckedFile.read(file);
             history.merge(Objects.requireNonNull(CODEC.decode(body)));
             saved = history.revision();
         } catch (IOException | MalformedValueException e) {
@@ -61,23 +50,11 @@ final class HistoryFile {
             return;
         }
         try {
-            AtomicFiles.replace(
-                    new FileDevice(file.resolveSibling("")),
-                    NAME,
-                    ByteBuffer.wrap(withChecksum(CODEC.encode(history.entries()))));
+            CheckedFile.replace(file, CODEC.encode(history.entries()));
             saved = revision;
         } catch (UncheckedIOException e) {
             warn("write", e);
         }
-    }
-
-    private static byte[] withChecksum(byte[] body) {
-        CRC32C crc = new CRC32C();
-        crc.update(body);
-        return ByteBuffer.allocate(body.length + Integer.BYTES)
-                .put(body)
-                .putInt((int) crc.getValue())
-                .array();
     }
 
     private void warn(String verb, Exception cause) {

@@ -35,6 +35,10 @@ record Backlog(
     }
 
     static Optional<Instant> first(Schedule schedule, boolean fromEnd, TaskTable.Progress progress) {
+        if (schedule.runAtOnce() && progress.recorded() == 0) {
+            // The cursor is still the time of the declaration, and an occurrence must follow it.
+            return Optional.of(Instant.ofEpochMilli(progress.cursor() + 1));
+        }
         return schedule.next(Instant.ofEpochMilli(Math.max(progress.cursor(), fromEnd ? progress.lastEnd() : 0)));
     }
 
