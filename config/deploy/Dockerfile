@@ -7,15 +7,16 @@ COPY libs /app/libs
 COPY muster-helidon-example.jar /app/
 # From JDK 25 on, start one node and stop it again. The JVM then writes its AOT cache, which shortens later starts.
 # The cached machine code stays unused, because the image may run on another processor.
-SHELL ["/bin/bash", "-ec"]
-RUN touch /app/jvm.options; \
+# This step runs in /bin/sh, because older Podman cannot choose another. Only the probe needs bash, for /dev/tcp.
+RUN set -e; \
+    touch /app/jvm.options; \
     java -XX:+PrintFlagsFinal -version | grep AOTCacheOutput || exit 0; \
     timeout --foreground -s KILL 600 java -XX:AOTCacheOutput=/app/start.aot -Dserver.port=8080 \
         -Dmuster.data.dir=/app/training -jar /app/muster-helidon-example.jar & \
     node=$!; \
-    until (exec 3<>/dev/tcp/127.0.0.1/8080 && \
-            printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3 && \
-            head -n 1 <&3 | grep ' 20') 2>/dev/null; do \
+    until bash -c 'exec 3<>/dev/tcp/127.0.0.1/8080 && \
+            printf "GET /health/ready HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n" >&3 && \
+            head -n 1 <&3 | grep " 20"' 2>/dev/null; do \
         kill -0 $node; sleep 1; \
     done; \
     sleep 5; kill $node; wait $node || true; \

@@ -64,6 +64,8 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
       affinity:
@@ -78,6 +80,10 @@ spec:
       containers:
         - name: stock
           image: muster-example:1
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: ["ALL"]
           ports:
             - name: http
               containerPort: 8080
@@ -217,10 +223,16 @@ spec:
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
         fsGroup: 10001
       containers:
         - name: stock
           image: muster-example:1
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: ["ALL"]
           ports:
             - name: http
               containerPort: 8080

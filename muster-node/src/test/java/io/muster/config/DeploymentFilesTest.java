@@ -1,5 +1,6 @@
 package io.muster.config;
 
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -70,6 +71,22 @@ class DeploymentFilesTest {
     }
 
     @Test
+void everyPodHasTheSettingsOfTheRestrictedStandard() throws IOException {
+List<String> pods = Stream.of(Files.readString(FILES.resolve("kubernetes.yaml")).split("(?m)^---$")).filter(object -> object.contains("containers:")).toList();
+assertEquals(2, pods.size());
+for (String setting : List.of("runAsNonRoot: true", "type: RuntimeDefault", "allowPrivilegeEscalation: false", "drop: [\"ALL\"]")) {
+assertTrue(pods.stream().allMatch(pod -> pod.contains(setting)), setting);
+}
+}
+
+@Test
+void theDockerfileRunsInTheDefaultShell() throws IOException {
+Path file = FILES.resolve("Dockerfile");
+assertFalse(find("(?m)^([A-Z]+) ", file).contains("SHELL"));
+assertFalse(Files.readString(file).replaceAll("#.*|bash -c '[^']*'", "").contains("/dev/tcp"));
+}
+
+@Test
     void everyMetricInTheAlertsAndTheDashboardExistsOnARunningNode() throws IOException {
         Set<String> names =
                 find("(muster_[a-z_]+)", FILES.resolve("alerts.yaml"), FILES.resolve("grafana-dashboard.json"));

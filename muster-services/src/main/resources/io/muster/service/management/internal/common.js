@@ -123,3 +123,12 @@ export function banner(id, text) {
 // One refresh runs at a time, so that an old response cannot replace a newer one.
 let drawing = Promise.resolve();
 export const refresh = () => drawing = drawing.then(state.draw);
+
+/** Throws unless a text is JSON. Only plain text gets the advice to use quotes. */
+export function requireJson(name, text) {
+  try {
+    JSON.parse(text);
+  } catch (error) {
+    throw new Error(`The ${name} is no JSON${/[{}[\]"]/.test(text) ? '' : '; a string needs quotes'}. ${error.message}`);
+  }
+}

@@ -1,5 +1,5 @@
 // The dialog for a change that needs a few values.
-import { banner, byId, element, refresh } from './common.js';
+import { banner, byId, element, refresh, requireJson } from './common.js';
 
 function control({ name, value = '', hint = '', options, json }) {
   const made = options ? element('select', '', ...options.map(each => element('option', '', each)))
@@ -10,11 +10,7 @@ function control({ name, value = '', hint = '', options, json }) {
 /** The text goes into the body as it was typed, so that long numbers keep their digits. */
 export function inputBody(text) {
   if (!text) return undefined;
-  try {
-    JSON.parse(text);
-  } catch (error) {
-    throw new Error(`The value is no JSON; a string needs quotes. ${error.message}`);
-  }
+  requireJson('value', text);
   return `{"input":${text}}`;
 }
 

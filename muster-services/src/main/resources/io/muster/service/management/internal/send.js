@@ -1,5 +1,5 @@
 // The dialog that starts an execution, or sends a signal or a request.
-import { banner, byId, call, element, refresh, show } from './common.js';
+import { banner, byId, call, element, refresh, requireJson, show } from './common.js';
 
 const TITLES = { start: 'Start an execution', signal: 'Send a signal', request: 'Send a request' };
 const form = byId('send-form');
@@ -59,11 +59,7 @@ export async function openDialog(kind, run) {
 /** The text goes into the body as it was typed, so that long numbers keep their digits. */
 function body(names) {
   return '{' + names.filter(name => field(name).value.trim()).map(name => {
-    try {
-      JSON.parse(field(name).value);
-    } catch (error) {
-      throw new Error(`The ${name} is no JSON; a string needs quotes. ${error.message}`);
-    }
+    requireJson(name, field(name).value);
     return `"${name}":${field(name).value}`;
   }).join(',') + '}';
 }
