@@ -21,6 +21,7 @@ import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkGate;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.problems.ProblemMonitor;
+import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.internal.stalls.Stalls;
@@ -117,7 +118,7 @@ public final class Services implements AutoCloseable {
     private ServiceModule create(Service service) {
         return switch (service) {
             case COLLECTIONS -> new DataModule(stalls);
-            case LOCKS -> new TaskModule(contexts, stalls);
+            case LOCKS -> new TaskModule(contexts, stalls, new CurrentTransaction(database::transactions));
             case TOPICS ->
                 new TopicModule(
                         () -> ((TaskModule) Objects.requireNonNull(modules.get(Service.LOCKS))).locks(),

@@ -1,5 +1,6 @@
 package io.muster.cdi.service;
 
+import org.jspecify.annotations.Nullable;
 import io.muster.service.internal.sql.Transactions;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.transaction.HeuristicMixedException;
@@ -65,6 +66,11 @@ final class JtaTransactions implements Transactions {
     }
 
     @Override
+public @Nullable Object key() {
+return registry.getTransactionKey();
+}
+
+@Override
     public void afterCompletion(Consumer<Boolean> committed) {
         registry.registerInterposedSynchronization(new Synchronization() {
             @Override

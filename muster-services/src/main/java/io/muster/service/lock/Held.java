@@ -21,6 +21,9 @@ public interface Held extends AutoCloseable {
     /**
      * Releases the permit and waits for the cluster to confirm it, for at most {@code muster.write.timeout}. Without a
      * confirmation the node repeats the release in the background. Further calls have no effect.
+     *
+     * <p>If the permit was taken or is closed inside a JTA transaction or an SQL step, it is released only when that
+     * transaction has completed. Until then, the same transaction can take it again without waiting.
      */
     @Override
     void close();

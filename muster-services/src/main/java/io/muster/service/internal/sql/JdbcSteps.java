@@ -73,12 +73,10 @@ public final class JdbcSteps implements SqlSteps {
         } else if (step.transactional() && database.hasTransactions()) {
             result = inContainer(source, step, work, attempt);
         } else {
-            result = attempt.run(source, tables -> {
-                Result prepared = prepare(tables, step);
+            result = CurrentTransaction.ofStep(() -> attempt.run(source, tables -> { Result prepared = prepare(tables, step);
                 return prepared instanceof Committed
                         ? claim(tables, step, key -> attempt.perform(tables, key, step.operation(), work))
-                        : prepared;
-            });
+                        : prepared; }));
         }
         Throwable wasted = attempt.wasted();
         if (!(result instanceof Stalled)) {

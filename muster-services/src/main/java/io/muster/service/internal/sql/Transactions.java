@@ -1,5 +1,6 @@
 package io.muster.service.internal.sql;
 
+import org.jspecify.annotations.Nullable;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -32,9 +33,14 @@ public interface Transactions {
     /** Returns whether the calling thread has a transaction that has not begun to end. */
     boolean active();
 
+/** Returns an object that identifies the calling thread's transaction, or null. */
+default @Nullable Object key() {
+return null;
+}
+
     /**
      * Registers a listener that learns, when the calling thread's transaction ends, whether it committed. It must not
-     * block.
+     * block any other thread, such as the one that rolls back after a timeout.
      */
     void afterCompletion(Consumer<Boolean> committed);
 

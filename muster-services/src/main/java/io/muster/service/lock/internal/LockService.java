@@ -1,5 +1,6 @@
 package io.muster.service.lock.internal;
 
+import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Host;
@@ -52,6 +53,7 @@ public final class LockService implements Locks {
     private final Host host;
     private final LeaseKeeper keeper;
     private final LockRequests requests;
+private final TransactionHolds holds;
     private final RateLimiters limiters;
     private final Driver expirer;
     private final Runnable unsubscribe;
@@ -61,7 +63,7 @@ public final class LockService implements Locks {
 
     /** Starts the threads that renew this node's lease and, on a member, expire the leases that are not renewed. */
     public LockService(
-            ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, CallContexts contexts) {
+            ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, CallContexts contexts, CurrentTransaction transaction) {
         MusterConfig config = group.node().config();
         Duration ttl = config.get(ServiceKeys.LEASE_TTL)
                 .orElse(config.timing().electionTimeout().multipliedBy(3));
@@ -72,7 +74,8 @@ public final class LockService implements Locks {
         this.host = group.host();
         this.keeper = new LeaseKeeper(group, queries, ttl);
         this.requests = new LockRequests(group, queries, keeper);
-        this.limiters = new RateLimiters(group);
+        this.holds = new TransactionHolds(group, requests, transaction);
+this.limiters = new RateLimiters(group);
         this.expirer = Driver.dedicated(host, "muster-lease-expiry");
         // Lost notices need no action: at each renewal, the keeper compares its claims with the replicated ones.
         Consumer<Object> onNotice = notice -> {
@@ -118,7 +121,7 @@ public final class LockService implements Locks {
             @Override
             public Held acquire(Duration wait) throws InterruptedException, TimeoutException {
                 WorkflowThread.forbid("a lock");
-                return requests.acquire(stored, permits, shared, wait)
+                return holds.acquire(stored, permits, shared, wait)
                         .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait));
             }
 
@@ -126,8 +129,7 @@ public final class LockService implements Locks {
             public Optional<Held> tryAcquire() {
                 WorkflowThread.forbid("a lock");
                 try {
-                    return requests.acquire(stored, permits, shared, Duration.ZERO)
-                            .map(Held.class::cast);
+                    return holds.acquire(stored, permits, shared, Duration.ZERO);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     return Optional.empty();
@@ -222,7 +224,7 @@ public final class LockService implements Locks {
         return start(stored(name), tenure -> {
             // On cancellation, report the lock as lost: the callback cannot otherwise learn that it must end.
             tenure.onCancel(() -> tenure.giveUp(withGrace && stopping));
-            onElected.accept(tenure.hold(), tenure::interruptedFromOutside);
+            onElected.accept(holds.elected(tenure.hold()), tenure::interruptedFromOutside);
             while (!tenure.cancelled()) {
                 tenure.sleep(Duration.ofDays(1));
             }

@@ -1,5 +1,6 @@
 package io.muster.service.schedule.internal;
 
+import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.MusterNode;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceGroup;
@@ -28,6 +29,7 @@ public final class TaskModule implements ServiceModule, ProblemSource {
     private final ServiceState<CoordinationCommand, CoordinationReply> handler =
             new ServiceState<>("locks", CoordinationCommand.class, CoordinationReply.class, state);
     private final CallContexts contexts;
+private final CurrentTransaction transaction;
     private final Stalls stalls;
     private volatile @Nullable Running running;
 
@@ -40,7 +42,8 @@ public final class TaskModule implements ServiceModule, ProblemSource {
             TimerDriver timers) {}
 
     /** Creates the module, which runs the application's code in the scope of the given contexts. */
-    public TaskModule(CallContexts contexts, Stalls stalls) {
+    public TaskModule(CallContexts contexts, Stalls stalls, CurrentTransaction transaction) {
+this.transaction = transaction;
         this.stalls = stalls;
         this.contexts = contexts;
     }
@@ -55,7 +58,7 @@ public final class TaskModule implements ServiceModule, ProblemSource {
         ServiceGroup<CoordinationCommand, CoordinationReply> group =
                 new ServiceGroup<>(node, CoordinationState.GROUP, handler);
         Runnable stopUpgrade = group.startUpgrade(new TaskCommand.Upgrade());
-        LockService locks = new LockService(group, state.locks(), contexts);
+        LockService locks = new LockService(group, state.locks(), contexts, transaction);
         running = new Running(
                 locks,
                 new SingletonService(group, state, locks, contexts),
