@@ -70,6 +70,8 @@
     <picocli.version>4.7.7</picocli.version>
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <postgresql.version>42.7.15</postgresql.version>
+    <narayana.version>7.3.3.Final</narayana.version>
+    <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <temporal.version>1.38.0</temporal.version>
     <gson.version>2.15.0</gson.version>
     <cdi-api.version>4.0.1</cdi-api.version>

@@ -63,21 +63,23 @@ class WorkflowMessageVerbs {
     }
 
     /** Returns the JSON that an argument has, or that the file of {@code @FILE} has. */
-static String json(String argument) {
-String text;
-try {
-text = argument.startsWith("@") ? CommonOptions.readText(Path.of(argument.substring(1))) : argument;
-} catch (IOException e) {
-throw new IllegalArgumentException("cannot read the value: " + CommonOptions.describe(e), e);
-}
-try {
-Json.parseExactly(text);
-return text;
-} catch (IllegalArgumentException e) {
-boolean plainText = !text.isBlank() && text.chars().noneMatch(each -> "{}[]\"".indexOf(each) >= 0);
-throw plainText ? new IllegalArgumentException(e.getMessage() + "; a string needs quotes, as in '\"yes\"'", e) : e;
-}
-}
+    static String json(String argument) {
+        String text;
+        try {
+            text = argument.startsWith("@") ? CommonOptions.readText(Path.of(argument.substring(1))) : argument;
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read the value: " + CommonOptions.describe(e), e);
+        }
+        try {
+            Json.parseExactly(text);
+            return text;
+        } catch (IllegalArgumentException e) {
+            boolean plainText = !text.isBlank() && text.chars().noneMatch(each -> "{}[]\"".indexOf(each) >= 0);
+            throw plainText
+                    ? new IllegalArgumentException(e.getMessage() + "; a string needs quotes, as in '\"yes\"'", e)
+                    : e;
+        }
+    }
 
     @Command(name = "start", description = "Starts an execution.")
     void start(

@@ -83,7 +83,11 @@ class KubernetesIT {
                 FIRST, image(Path.of("target/muster-helidon-example.jar"), ExampleNodes.quickOptions()),
                 CHANGED, image(changedJar(directory.resolve("changed")), List.of("-XX:TieredStopAtLevel=1")));
         kubelet = new Kubelet(plane, directory.resolve("pods"), images);
-plane.kubectl("label", "namespace/default", "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted");
+        plane.kubectl(
+                "label",
+                "namespace/default",
+                "pod-security.kubernetes.io/enforce=restricted",
+                "pod-security.kubernetes.io/warn=restricted");
         plane.kubectl(
                 "create",
                 "secret",

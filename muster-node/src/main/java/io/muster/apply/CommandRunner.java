@@ -3,6 +3,9 @@ package io.muster.apply;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandRejectedException;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.view.Secrets;
+import io.muster.codec.view.SensitiveValues;
+import io.muster.inspect.Inspectable;
 import io.muster.platform.ProbeScope;
 import io.muster.platform.ReplayScope;
 import io.muster.raft.Entry;
@@ -113,7 +116,7 @@ final class CommandRunner {
         if (thrown instanceof Error && running != null) {
             String detail =
                     handler.describe(running) + " threw " + thrown.getClass().getName();
-            return new WriteFailedException(entry.index(), detail, null, thrown);
+            return new WriteFailedException(entry.index(), detail, null, masked(thrown, running));
         }
         if (running != null && (checking || MalformedValueException.isLocal(thrown))) {
             // Another replica may have decoded the command, so this one must not skip it on its own.
@@ -162,6 +165,22 @@ final class CommandRunner {
             // An error says nothing about the value. If it recurs, it is the failure of the write.
             return null;
         }
+    }
+
+    /** An error of the JVM quotes no values, and may have left no room to look for them. */
+    private Throwable masked(Throwable thrown, byte[] command) {
+        if (thrown instanceof OutOfMemoryError || thrown instanceof StackOverflowError) {
+            return thrown;
+        }
+        Inspectable view = Inspectable.of(handler);
+        List<String> secrets = new ArrayList<>();
+        try {
+            secrets.addAll(view.secrets(command));
+            secrets.addAll(SensitiveValues.inState(view.stateObjects()));
+        } catch (RuntimeException | Error undecodable) {
+            // Decoding may be what has failed, and a second failure must not replace the first.
+        }
+        return Secrets.masked(thrown, secrets);
     }
 
     private WriteFailedException undecodable(Entry entry, byte[] command, Throwable cause) {

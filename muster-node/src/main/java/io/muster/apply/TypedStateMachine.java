@@ -16,6 +16,7 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.ObjectState;
 import io.muster.codec.type.ZonedTimes;
 import io.muster.codec.view.Excerpt;
+import io.muster.codec.view.JsonValues;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
@@ -239,6 +240,11 @@ public final class TypedStateMachine
             // Decoding runs the application's constructors, and this may be the command that has failed in one.
             return "the decoding of a command for " + machine.getClass().getSimpleName();
         }
+    }
+
+    @Override
+    public List<String> secrets(byte[] command) {
+        return JsonValues.secrets(commands, command);
     }
 
     @Override

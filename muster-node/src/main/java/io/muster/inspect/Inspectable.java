@@ -14,6 +14,11 @@ public interface Inspectable {
     /** Returns the beans, or the state machine, that hold the state. */
     List<StateObject> stateObjects();
 
+    /** Returns the sensitive values in a command, which its failure may quote. */
+    default List<String> secrets(byte[] command) {
+        return List.of();
+    }
+
     /**
      * Returns a digest whose cost does not grow with the state, or nothing if the handler has none. For a small state
      * it equals {@link CommandHandler#digest}.

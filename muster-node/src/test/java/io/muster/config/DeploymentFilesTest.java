@@ -1,6 +1,5 @@
 package io.muster.config;
 
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +14,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -71,22 +71,26 @@ class DeploymentFilesTest {
     }
 
     @Test
-void everyPodHasTheSettingsOfTheRestrictedStandard() throws IOException {
-List<String> pods = Stream.of(Files.readString(FILES.resolve("kubernetes.yaml")).split("(?m)^---$")).filter(object -> object.contains("containers:")).toList();
-assertEquals(2, pods.size());
-for (String setting : List.of("runAsNonRoot: true", "type: RuntimeDefault", "allowPrivilegeEscalation: false", "drop: [\"ALL\"]")) {
-assertTrue(pods.stream().allMatch(pod -> pod.contains(setting)), setting);
-}
-}
+    void everyPodHasTheSettingsOfTheRestrictedStandard() throws IOException {
+        List<String> pods = Stream.of(
+                        Files.readString(FILES.resolve("kubernetes.yaml")).split("(?m)^---$"))
+                .filter(object -> object.contains("containers:"))
+                .toList();
+        assertEquals(2, pods.size());
+        for (String setting : List.of(
+                "runAsNonRoot: true", "type: RuntimeDefault", "allowPrivilegeEscalation: false", "drop: [\"ALL\"]")) {
+            assertTrue(pods.stream().allMatch(pod -> pod.contains(setting)), setting);
+        }
+    }
 
-@Test
-void theDockerfileRunsInTheDefaultShell() throws IOException {
-Path file = FILES.resolve("Dockerfile");
-assertFalse(find("(?m)^([A-Z]+) ", file).contains("SHELL"));
-assertFalse(Files.readString(file).replaceAll("#.*|bash -c '[^']*'", "").contains("/dev/tcp"));
-}
+    @Test
+    void theDockerfileRunsInTheDefaultShell() throws IOException {
+        Path file = FILES.resolve("Dockerfile");
+        assertFalse(find("(?m)^([A-Z]+) ", file).contains("SHELL"));
+        assertFalse(Files.readString(file).replaceAll("#.*|bash -c '[^']*'", "").contains("/dev/tcp"));
+    }
 
-@Test
+    @Test
     void everyMetricInTheAlertsAndTheDashboardExistsOnARunningNode() throws IOException {
         Set<String> names =
                 find("(muster_[a-z_]+)", FILES.resolve("alerts.yaml"), FILES.resolve("grafana-dashboard.json"));

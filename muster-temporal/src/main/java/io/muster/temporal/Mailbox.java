@@ -89,7 +89,12 @@ final class Mailbox implements DynamicSignalHandler {
         return null;
     }
 
-    Stored.Start passOn(Stored.Origin next, Bytes input, boolean cancelRequested, Stored.@Nullable Told told) {
+    Stored.Start passOn(
+            Stored.Origin next,
+            Bytes input,
+            boolean cancelRequested,
+            Stored.@Nullable Told told,
+            @Nullable Bytes secret) {
         return new Stored.Start(
                 next,
                 input,
@@ -98,6 +103,7 @@ final class Mailbox implements DynamicSignalHandler {
                 cancelRequested,
                 recorded,
                 List.copyOf(nonces),
-                told);
+                told,
+                secret);
     }
 }

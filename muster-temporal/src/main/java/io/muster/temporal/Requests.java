@@ -5,6 +5,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Fault;
 import io.muster.service.workflow.internal.RecordedArguments;
+import io.muster.service.workflow.internal.RunRandom;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.temporal.activity.ActivityOptions;
 import io.temporal.api.enums.v1.ParentClosePolicy;
@@ -32,12 +33,14 @@ final class Requests {
 
     private final WorkflowType caller;
     private final Stored.Origin origin;
+    private final @Nullable Bytes secret;
     private final String key;
     private final WorkflowTasks tasks;
 
-    Requests(WorkflowType caller, Stored.Origin origin, String key, WorkflowTasks tasks) {
+    Requests(WorkflowType caller, Stored.Start start, String key, WorkflowTasks tasks) {
         this.caller = caller;
-        this.origin = origin;
+        this.origin = start.origin();
+        this.secret = start.secret();
         this.key = key;
         this.tasks = tasks;
     }
@@ -98,8 +101,8 @@ final class Requests {
                 .setParentClosePolicy(ParentClosePolicy.PARENT_CLOSE_POLICY_REQUEST_CANCEL)
                 .setMemo(Stored.memo(name, first))
                 .build();
-        byte[] start =
-                Stored.encode(new Stored.Start(first, step.arguments, RecordedArguments.of(caller, step.arguments)));
+        byte[] start = Stored.encode(new Stored.Start(
+                first, step.arguments, RecordedArguments.of(caller, step.arguments), RunRandom.secret(secret, runId)));
         tasks.reserve(start.length);
         step.request(() -> Workflow.newUntypedChildWorkflowStub(type.name(), options)
                 .executeAsync(byte[].class, new Object[] {start})

@@ -1,6 +1,7 @@
 package io.muster.temporal;
 
 import io.muster.Host;
+import io.muster.codec.view.Secrets;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.internal.ActivityType;
 import io.muster.service.workflow.internal.Attempt;
@@ -9,8 +10,6 @@ import io.muster.service.workflow.internal.Refusals;
 import io.muster.service.workflow.internal.WorkflowCatalog;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -104,10 +103,7 @@ final class RunningAttempt implements Attempt.Checkpoints {
     }
 
     void report(Throwable cause) {
-        List<String> secrets = type.secrets(call.arguments());
-        Throwable logged = secrets.isEmpty()
-                ? cause
-                : Objects.requireNonNull(type.fault(cause).masking(secrets).recorded());
+        Throwable logged = Secrets.masked(cause, type.secrets(call.arguments()));
         catalog.monitor().attemptFailed(type, context(), logged, retryAfter(cause));
     }
 

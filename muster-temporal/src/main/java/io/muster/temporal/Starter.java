@@ -8,6 +8,7 @@ import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.internal.Refusals;
+import io.muster.service.workflow.internal.WorkflowCatalog;
 import io.muster.service.workflow.internal.WorkflowEngine;
 import io.muster.service.workflow.internal.WorkflowType;
 import io.temporal.api.common.v1.Memo;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Creates executions on Temporal. */
-record Starter(Host host, Server server, Executions executions) {
+record Starter(Host host, Server server, Executions executions, WorkflowCatalog catalog) {
     /** Returns the form in which a run remembers an idempotency key. */
     static String hash(String idempotencyKey) {
         return HexFormat.of().formatHex(Bytes.sha256(idempotencyKey.getBytes(StandardCharsets.UTF_8)), 0, 16);
@@ -55,7 +56,8 @@ record Starter(Host host, Server server, Executions executions) {
                 false,
                 null,
                 null,
-                null);
+                null,
+                catalog.newSecret(host));
         String name = WorkflowIds.name(type.name(), key);
         if (executions.findUnderLongId(name).isEmpty() && create(name, start, options.delay(), false)) {
             return new WorkflowEngine.Launched(origin.runId(), true);
@@ -95,7 +97,7 @@ record Starter(Host host, Server server, Executions executions) {
                 origin(version, input, new Stored.Given(given.attributes(), given.context(), deadline, ""));
         if (!create(
                 WorkflowIds.name(info.type(), info.key()),
-                new Stored.Start(origin, input, null),
+                new Stored.Start(origin, input, null, catalog.newSecret(host)),
                 Duration.ZERO,
                 true)) {
             throw Refusals.unfit(

@@ -38,6 +38,9 @@ final class Stored {
     /** The level of the components that the first released histories lack. */
     static final int EXTENDED = 2;
 
+    /** The level of the secret of a run. It is in the input, because listings show the memo. */
+    static final int SECRETS = 3;
+
     private Stored() {}
 
     /** What stays the same during one run. {@code started} is 0 in the first run, whose own start time applies. */
@@ -100,9 +103,10 @@ final class Stored {
             boolean cancelRequested,
             @Added(level = EXTENDED) @Nullable RecordedArguments recorded,
             @Added(level = EXTENDED) @Nullable List<Long> nonces,
-            @Added(level = EXTENDED) @Nullable Told told) {
-        Start(Origin origin, Bytes input, @Nullable RecordedArguments recorded) {
-            this(origin, input, List.of(), List.of(), false, recorded, null, null);
+            @Added(level = EXTENDED) @Nullable Told told,
+            @Added(level = SECRETS) @Nullable Bytes secret) {
+        Start(Origin origin, Bytes input, @Nullable RecordedArguments recorded, @Nullable Bytes secret) {
+            this(origin, input, List.of(), List.of(), false, recorded, null, null, secret);
         }
     }
 

@@ -31,7 +31,7 @@ final class TemporalEngine implements WorkflowEngine {
 
     TemporalEngine(Host host, Server server, Executions executions, Workers workers, WorkflowCatalog catalog) {
         this.catalog = catalog;
-        this.starter = new Starter(host, server, executions);
+        this.starter = new Starter(host, server, executions, catalog);
         this.host = host;
         this.server = server;
         this.executions = executions;

@@ -86,8 +86,9 @@ final class TemporalSteps implements Steps {
                 origin.runId(),
                 origin.version(),
                 seed * 0x9E3779B97F4A7C15L,
+                start.secret(),
                 Instant.ofEpochMilli(Workflow.getInfo().getRunStartedTimestampMillis()));
-        this.requests = new Requests(type, origin, run.key(), tasks);
+        this.requests = new Requests(type, start, run.key(), tasks);
     }
 
     /** Throws the error that has unwound the code, even if the code has swallowed it. */

@@ -1,5 +1,6 @@
 package io.muster.temporal;
 
+import io.muster.codec.view.Secrets;
 import io.muster.service.internal.Bytes;
 import io.muster.service.workflow.WorkflowParked;
 import io.muster.service.workflow.WorkflowState;
@@ -19,9 +20,11 @@ import io.temporal.workflow.unsafe.WorkflowUnsafe;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -99,7 +102,7 @@ final class WorkflowRun implements DynamicWorkflow {
     /** A failed compensation is a recorded fact, so its run waits for a resumption instead of failing its task. */
     private Ending run(WorkflowType type, Bytes input, TemporalSteps steps) {
         while (true) {
-            Ending ending = type.run(steps, input);
+            Ending ending = runOnce(type, input, steps);
             steps.check();
             if (!(ending instanceof Ending.Parked parked)) {
                 return ending;
@@ -112,6 +115,21 @@ final class WorkflowRun implements DynamicWorkflow {
                 return parked;
             }
             steps.awaitResumption(parked);
+        }
+    }
+
+    /** Temporal logs and stores an error that fails a task, so one that quotes a sensitive value must not reach it. */
+    private static Ending runOnce(WorkflowType type, Bytes input, TemporalSteps steps) {
+        Set<String> seen = new HashSet<>();
+        try {
+            return type.run(steps, input, seen);
+        } catch (Error e) {
+            steps.check();
+            List<String> secrets = List.copyOf(seen);
+            if (!Secrets.isQuoted(e, secrets)) {
+                throw e;
+            }
+            return new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1).masking(secrets);
         }
     }
 
@@ -145,7 +163,8 @@ final class WorkflowRun implements DynamicWorkflow {
                                 given.firstSignalKey())
                         .stored());
         Stored.Told told = steps.told();
-        byte[] start = Stored.encode(mailbox.passOn(next, input, steps.cancellationPending(), told));
+        byte[] start = Stored.encode(mailbox.passOn(
+                next, input, steps.cancellationPending(), told, steps.run().secret()));
         Map<String, Object> memo = new TreeMap<>(Stored.memo(name(), next));
         if (told != null) {
             memo.put(Stored.TOLD, Stored.encode(told));

@@ -404,7 +404,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
                     .setNamespace(raw.namespace())
                     .setRequestId(origin.runId())
                     .setWorkflowId("script/" + stem + "2")
-                    .setInput(Stored.payloads(new Stored.Start(origin, input, null)))
+                    .setInput(Stored.payloads(new Stored.Start(origin, input, null, null)))
                     .setMemo(Memo.newBuilder()
                             .putFields(Stored.PROGRESS, Stored.payload(Stored.encode(new Stored.Progress(origin)))));
             asReleased.getWorkflowTypeBuilder().setName("script");

@@ -1,6 +1,8 @@
 package io.muster.cdi.extension;
 
 import io.muster.ClusterEvent;
+import io.muster.codec.view.Secrets;
+import io.muster.codec.view.SensitiveValues;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.ObserverMethod;
 import java.lang.System.Logger;
@@ -52,7 +54,10 @@ final class LastEvents {
                     observer.notify(event);
                 }
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "an observer of " + event.getClass().getName() + " failed", e);
+                LOG.log(
+                        Level.WARNING,
+                        "an observer of " + event.getClass().getName() + " failed",
+                        Secrets.masked(e, SensitiveValues.in(event)));
             }
         }
     }

@@ -7,6 +7,8 @@ import io.muster.OverloadedException;
 import io.muster.ReadTimeoutException;
 import io.muster.cdi.EventsMissed;
 import io.muster.cdi.extension.replica.EventQueue;
+import io.muster.codec.view.Secrets;
+import io.muster.codec.view.SensitiveValues;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.spi.BeanManager;
 import java.lang.System.Logger;
@@ -82,7 +84,10 @@ final class PublishedEvents {
     }
 
     private void onFailure(String group, Object event, Throwable failure) {
-        LOG.log(Level.WARNING, "an observer of " + event.getClass().getName() + " failed", failure);
+        LOG.log(
+                Level.WARNING,
+                "an observer of " + event.getClass().getName() + " failed",
+                Secrets.masked(failure, SensitiveValues.in(event)));
         if (isUnavailable(failure)) {
             Objects.requireNonNull(queues.get(group)).reportAgain();
         }

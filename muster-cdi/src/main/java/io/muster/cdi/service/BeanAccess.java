@@ -1,6 +1,8 @@
 package io.muster.cdi.service;
 
 import io.muster.cdi.extension.model.ClassMembers;
+import io.muster.codec.view.Secrets;
+import io.muster.codec.view.SensitiveValues;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.control.RequestContextController;
 import jakarta.enterprise.context.spi.CreationalContext;
@@ -108,7 +110,15 @@ public final class BeanAccess {
     /** Calls a method whose result is not used, and returns when its work is done; see {@link DiscardedResults}. */
     <B> void run(Bean<B> bean, Method method, @Nullable Object... arguments) throws Exception {
         var unused = use(bean, target -> {
-            DiscardedResults.complete(method, ClassMembers.invoke(method, target, arguments));
+            try {
+                DiscardedResults.complete(method, ClassMembers.invoke(method, target, arguments));
+            } catch (Exception | Error e) {
+                // The service that reports the failure knows the values, but not the annotations of the parameters.
+                if (Secrets.masked(e, SensitiveValues.ofParameters(method, arguments)) instanceof Exception masked) {
+                    throw masked;
+                }
+                throw e;
+            }
             return true;
         });
     }

@@ -1,6 +1,5 @@
 package io.muster.cdi.service;
 
-import org.jspecify.annotations.Nullable;
 import io.muster.service.internal.sql.Transactions;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.transaction.HeuristicMixedException;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Transactions} with Jakarta Transactions. Load this class only if that API is present. All lookups
@@ -66,11 +66,11 @@ final class JtaTransactions implements Transactions {
     }
 
     @Override
-public @Nullable Object key() {
-return registry.getTransactionKey();
-}
+    public @Nullable Object key() {
+        return registry.getTransactionKey();
+    }
 
-@Override
+    @Override
     public void afterCompletion(Consumer<Boolean> committed) {
         registry.registerInterposedSynchronization(new Synchronization() {
             @Override

@@ -1,8 +1,5 @@
 package io.muster.cdi.service;
 
-import io.muster.MusterNode;
-import io.muster.testing.Sim;
-import io.muster.testing.MusterTest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,14 +7,16 @@ import com.arjuna.ats.arjuna.common.arjPropertyManager;
 import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
+import io.muster.MusterNode;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
-import io.muster.service.Services;
 import io.muster.service.lock.Held;
 import io.muster.service.lock.Locks;
 import io.muster.service.schedule.ScheduledRun;
 import io.muster.service.schedule.SingletonContext;
 import io.muster.service.schedule.SingletonTask;
+import io.muster.testing.MusterTest;
+import io.muster.testing.Sim;
 import io.muster.testing.process.PostgresServer;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -47,171 +46,195 @@ import org.postgresql.xa.PGXADataSource;
 
 /** Locks, schedules and singletons inside the transactions of Narayana. */
 @Tag("slow")
-@MusterTest(beans = {JtaLocksTest.Narayana.class, JtaLocksTest.Required.class, JtaLocksTest.Teller.class, JtaLocksTest.Chores.class})
+@MusterTest(
+        beans = {
+            JtaLocksTest.Narayana.class,
+            JtaLocksTest.Required.class,
+            JtaLocksTest.Teller.class,
+            JtaLocksTest.Chores.class
+        })
 class JtaLocksTest {
-private static final TransactionManager MANAGER = new TransactionManagerImple();
-private static final Set<String> COMMITS = ConcurrentHashMap.newKeySet();
+    private static final TransactionManager MANAGER = new TransactionManagerImple();
+    private static final Set<String> COMMITS = ConcurrentHashMap.newKeySet();
 
-static class Narayana {
-@Produces
-TransactionManager manager() {
-return MANAGER;
-}
+    static class Narayana {
+        @Produces
+        TransactionManager manager() {
+            return MANAGER;
+        }
 
-@Produces
-TransactionSynchronizationRegistry registry() {
-return new TransactionSynchronizationRegistryImple();
-}
-}
+        @Produces
+        TransactionSynchronizationRegistry registry() {
+            return new TransactionSynchronizationRegistryImple();
+        }
+    }
 
-/** Has the priority that Jakarta Transactions prescribes. */
-@Interceptor
-@Transactional
-@Priority(Interceptor.Priority.PLATFORM_BEFORE + 200)
-static class Required {
-@Inject
-MusterNode node;
+    /** Has the priority that Jakarta Transactions prescribes. */
+    @Interceptor
+    @Transactional
+    @Priority(Interceptor.Priority.PLATFORM_BEFORE + 200)
+    static class Required {
+        @Inject
+        MusterNode node;
 
-@AroundInvoke
-Object around(InvocationContext call) throws Exception {
-MANAGER.begin();
-try {
-Object result = call.proceed();
-// Lets the other simulated callers run, as a flush over a network would.
-node.host().sleep(Duration.ofMillis(50));
-if (result instanceof Flush flush) {
-flush.run();
-}
-MANAGER.commit();
-if (call.getParameters()[0] instanceof SingletonContext task) {
-COMMITS.add(call.getMethod().getName() + (task.cancelled() ? " after its hold" : ""));
-}
-return result;
-} finally {
-if (MANAGER.getTransaction() != null) {
-MANAGER.rollback();
-}
-}
-}
-}
+        @AroundInvoke
+        Object around(InvocationContext call) throws Exception {
+            MANAGER.begin();
+            try {
+                Object result = call.proceed();
+                // Lets the other simulated callers run, as a flush over a network would.
+                node.host().sleep(Duration.ofMillis(50));
+                if (result instanceof Flush flush) {
+                    flush.run();
+                }
+                MANAGER.commit();
+                if (call.getParameters()[0] instanceof SingletonContext task) {
+                    COMMITS.add(call.getMethod().getName() + (task.cancelled() ? " after its hold" : ""));
+                }
+                return result;
+            } finally {
+                if (MANAGER.getTransaction() != null) {
+                    MANAGER.rollback();
+                }
+            }
+        }
+    }
 
-/** SQL that waits for the commit, as that of a persistence context does. */
-interface Flush {
-void run() throws SQLException;
-}
+    /** SQL that waits for the commit, as that of a persistence context does. */
+    interface Flush {
+        void run() throws SQLException;
+    }
 
-@ApplicationScoped
-static class Teller {
-@Inject
-Locks locks;
+    @ApplicationScoped
+    static class Teller {
+        @Inject
+        Locks locks;
 
-@Transactional
-Flush deposit(XAConnection database) throws Exception {
-Connection connection = database.getConnection();
-MANAGER.getTransaction().enlistResource(database.getXAResource());
-try (Held held = locks.lock("account").acquire(Duration.ofSeconds(20))) {
-String update = "update account set balance = " + (balance(connection) + 1) + ", token = " + held.token() + " where token <= " + held.token();
-return () -> execute(connection, update);
-}
-}
-}
+        @Transactional
+        Flush deposit(XAConnection database) throws Exception {
+            Connection connection = database.getConnection();
+            MANAGER.getTransaction().enlistResource(database.getXAResource());
+            try (Held held = locks.lock("account").acquire(Duration.ofSeconds(20))) {
+                String update = "update account set balance = " + (balance(connection) + 1) + ", token = "
+                        + held.token() + " where token <= " + held.token();
+                return () -> execute(connection, update);
+            }
+        }
+    }
 
-@ApplicationScoped
-@ClusterSingleton
-@Transactional
-static class Chores implements SingletonTask {
-@Override
-public void run(SingletonContext context) {}
+    @ApplicationScoped
+    @ClusterSingleton
+    @Transactional
+    static class Chores implements SingletonTask {
+        @Override
+        public void run(SingletonContext context) {}
 
-@ClusterScheduled(every = "1s")
-void sweep(ScheduledRun run) {}
-}
+        @ClusterScheduled(every = "1s")
+        void sweep(ScheduledRun run) {}
+    }
 
-@BeforeAll
-static void openNoPortAndWriteNoFile() {
-arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
-arjPropertyManager.getCoreEnvironmentBean().setProcessImplementation(() -> 1);
-arjPropertyManager.getObjectStoreEnvironmentBean().setObjectStoreType(VolatileStore.class.getName());
-}
+    @BeforeAll
+    static void openNoPortAndWriteNoFile() {
+        arjPropertyManager.getCoordinatorEnvironmentBean().setTransactionStatusManagerEnable(false);
+        arjPropertyManager.getCoreEnvironmentBean().setProcessImplementation(() -> 1);
+        arjPropertyManager.getObjectStoreEnvironmentBean().setObjectStoreType(VolatileStore.class.getName());
+    }
 
-private static void execute(Connection connection, String sql) throws SQLException {
-try (Statement statement = connection.createStatement()) {
-statement.execute(sql);
-}
-}
+    private static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
 
-private static int balance(Connection connection) throws SQLException {
-try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery("select balance from account")) {
-assertTrue(rows.next());
-return rows.getInt(1);
-}
-}
+    private static int balance(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery("select balance from account")) {
+            assertTrue(rows.next());
+            return rows.getInt(1);
+        }
+    }
 
-private static boolean depositFifty(Teller teller, PGXADataSource source) throws Exception {
-XAConnection database = source.getXAConnection();
-try {
-for (int i = 0; i < 50; i++) {
-teller.deposit(database);
-}
-return true;
-} finally {
-database.close();
-}
-}
+    private static CompletableFuture<Boolean> depositFifty(MusterNode node, Teller teller, PGXADataSource source) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        node.host().start("caller", () -> {
+            try {
+                done.complete(depositFifty(teller, source));
+            } catch (Exception e) {
+                done.completeExceptionally(e);
+            }
+        });
+        return done;
+    }
 
-@Test
-@Tag("deep")
-@Tag("external")
-void noDepositIsLostOnPostgres(Sim sim) throws Exception {
-try (PostgresServer server = PostgresServer.start()) {
-PGXADataSource source = new PGXADataSource();
-source.setUrl(server.jdbcUrl());
-try (Connection connection = source.getConnection()) {
-execute(connection, "create table account as select 0 as balance, 0::bigint as token");
+    private static boolean depositFifty(Teller teller, PGXADataSource source) throws Exception {
+        XAConnection database = source.getXAConnection();
+        try {
+            for (int i = 0; i < 50; i++) {
+                teller.deposit(database);
+            }
+            return true;
+        } finally {
+            database.close();
+        }
+    }
 
-List<CompletableFuture<Boolean>> callers = Stream.of("n1", "n1", "n2", "n3").map(node -> sim.bean(node, Teller.class)).map(teller -> sim.fork(() -> depositFifty(teller, source))).toList();
-callers.forEach(sim::await);
+    @Test
+    @Tag("deep")
+    @Tag("external")
+    void noDepositIsLostOnPostgres(Sim sim) throws Exception {
+        try (PostgresServer server = PostgresServer.start()) {
+            PGXADataSource source = new PGXADataSource();
+            source.setUrl(server.jdbcUrl());
+            try (Connection connection = source.getConnection()) {
+                execute(connection, "create table account as select 0 as balance, 0::bigint as token");
 
-assertEquals(200, balance(connection));
-}
-}
-}
+                List<CompletableFuture<Boolean>> callers = Stream.of("n1", "n1", "n2", "n3")
+                        .map(node ->
+                                depositFifty(sim.bean(node, MusterNode.class), sim.bean(node, Teller.class), source))
+                        .toList();
+                callers.forEach(sim::await);
 
-@Test
-void aHoldLastsUntilTheRollback(Sim sim) throws Exception {
-Locks locks = sim.bean("n1", Locks.class);
-MANAGER.begin();
-try {
-Held held = locks.lock("a").tryAcquire().orElseThrow();
-MANAGER.setRollbackOnly();
-held.close();
-locks.lock("a").tryAcquire().orElseThrow().close();
-assertEquals(held.token(), locks.holder("a").orElseThrow().token());
-} finally {
-MANAGER.rollback();
-}
-assertEquals(List.of(), locks.list("", 10));
-}
+                assertEquals(200, balance(connection));
+            }
+        }
+    }
 
-@Test
-void aTransactionThatTakesNoListenerLeavesNothingHeld(Sim sim) throws Exception {
-Locks locks = sim.bean("n1", Locks.class);
-MANAGER.begin();
-try {
-MANAGER.setRollbackOnly();
-locks.lock("a").tryAcquire().orElseThrow().close();
-} finally {
-MANAGER.rollback();
-}
-assertEquals(List.of(), locks.list("", 10));
-}
+    @Test
+    void aHoldLastsUntilTheRollback(Sim sim) throws Exception {
+        Locks locks = sim.bean("n1", Locks.class);
+        MANAGER.begin();
+        try {
+            Held held = locks.lock("a").tryAcquire().orElseThrow();
+            MANAGER.setRollbackOnly();
+            held.close();
+            locks.lock("a").tryAcquire().orElseThrow().close();
+            assertEquals(held.token(), locks.holder("a").orElseThrow().token());
+        } finally {
+            MANAGER.rollback();
+        }
+        assertEquals(List.of(), locks.list("", 10));
+    }
 
-@Test
-void aScheduleAndASingletonCommitInsideTheirHolds(Sim sim) {
-COMMITS.clear();
-sim.runFor(Duration.ofSeconds(10));
+    @Test
+    void aTransactionThatTakesNoListenerLeavesNothingHeld(Sim sim) throws Exception {
+        Locks locks = sim.bean("n1", Locks.class);
+        MANAGER.begin();
+        try {
+            MANAGER.setRollbackOnly();
+            locks.lock("a").tryAcquire().orElseThrow().close();
+        } finally {
+            MANAGER.rollback();
+        }
+        assertEquals(List.of(), locks.list("", 10));
+    }
 
-assertEquals(Set.of("run", "sweep"), COMMITS);
-assertTrue(AdoptionInterceptor.class.getAnnotation(Priority.class).value() < Required.class.getAnnotation(Priority.class).value());
-}
+    @Test
+    void aScheduleAndASingletonCommitInsideTheirHolds(Sim sim) {
+        COMMITS.clear();
+        sim.runFor(Duration.ofSeconds(10));
+
+        assertEquals(Set.of("run", "sweep"), COMMITS);
+        assertTrue(AdoptionInterceptor.class.getAnnotation(Priority.class).value()
+                < Required.class.getAnnotation(Priority.class).value());
+    }
 }

@@ -2,6 +2,7 @@ package io.muster.node.env;
 
 import io.muster.Host;
 import io.muster.apply.NodeClock;
+import io.muster.platform.SecretSource;
 import io.muster.spi.Repeater;
 import io.muster.spi.SystemTasks;
 import java.lang.System.Logger;
@@ -118,7 +119,14 @@ public final class NodeHost implements Host {
      * Runs Muster's internal tasks on the {@link SystemThreads} if the environment uses them, and otherwise like
      * application tasks.
      */
-    private final class OwnTasks implements SystemTasks, NodeClock {
+    private final class OwnTasks implements SystemTasks, NodeClock, SecretSource {
+        @Override
+        public byte[] newSecret() {
+            byte[] secret = new byte[32];
+            environment.random().nextBytes(secret);
+            return secret;
+        }
+
         @Override
         public long timeOfDay() {
             return trusted.agreed();

@@ -1,6 +1,8 @@
 package io.muster.node.env;
 
 import io.muster.Subscriber;
+import io.muster.codec.view.Secrets;
+import io.muster.codec.view.SensitiveValues;
 import io.muster.spi.ScreeningSubscriber;
 import java.lang.System.Logger;
 import java.util.ArrayDeque;
@@ -252,7 +254,10 @@ public final class NoticeHub {
                 }
             } catch (Throwable e) {
                 environment.rethrowIfFatal(e);
-                CallbackFailures.log(LOG, "a subscriber of group " + group + " failed at index " + index, e);
+                CallbackFailures.log(
+                        LOG,
+                        "a subscriber of group " + group + " failed at index " + index,
+                        Secrets.masked(e, SensitiveValues.in(notice)));
             }
             // The next call must not inherit an interrupt.
             Thread.interrupted();

@@ -1,8 +1,10 @@
 package io.muster.service.internal;
 
+import io.muster.codec.view.Secrets;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.lang.System.Logger.Level;
+import java.util.List;
 
 /** Handles what the application's code throws, which may be any {@link Throwable} and may itself be faulty. */
 public final class UserFailures {
@@ -39,5 +41,10 @@ public final class UserFailures {
         } catch (Throwable faulty) {
             Driver.LOG.log(level, message + ": " + describe(failure));
         }
+    }
+
+    /** Like the other {@code log}, and masks the sensitive values of what the code was given. */
+    public static void log(Level level, String message, Throwable thrown, List<String> secrets) {
+        log(level, message, Secrets.masked(unlessCrash(thrown), secrets));
     }
 }

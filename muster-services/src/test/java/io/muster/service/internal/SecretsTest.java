@@ -2,6 +2,7 @@ package io.muster.service.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.codec.view.Secrets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

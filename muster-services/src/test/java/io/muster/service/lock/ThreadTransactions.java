@@ -9,44 +9,44 @@ import java.util.function.Consumer;
 
 /** Transactions without a database, which belong to a thread as those of JTA do. */
 public final class ThreadTransactions implements Transactions {
-private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Transaction> CURRENT = new ThreadLocal<>();
 
-private ThreadTransactions() {}
+    private ThreadTransactions() {}
 
-public static void install(Services services) {
-services.unwrap(Database.class).use(new ThreadTransactions());
-}
+    public static void install(Services services) {
+        services.unwrap(Database.class).use(new ThreadTransactions());
+    }
 
-/** Begins a transaction, and suspends the current one until that is closed. */
-public static Transaction open() {
-CURRENT.set(new Transaction());
-return CURRENT.get();
-}
+    /** Begins a transaction, and suspends the current one until that is closed. */
+    public static Transaction open() {
+        CURRENT.set(new Transaction());
+        return CURRENT.get();
+    }
 
-@Override
-public boolean active() {
-return CURRENT.get() != null;
-}
+    @Override
+    public boolean active() {
+        return CURRENT.get() != null;
+    }
 
-@Override
-public Object key() {
-return CURRENT.get();
-}
+    @Override
+    public Object key() {
+        return CURRENT.get();
+    }
 
-@Override
-public void afterCompletion(Consumer<Boolean> committed) {
-CURRENT.get().listeners.add(committed);
-}
+    @Override
+    public void afterCompletion(Consumer<Boolean> committed) {
+        CURRENT.get().listeners.add(committed);
+    }
 
-/** Commits when it is closed. */
-public static final class Transaction implements AutoCloseable {
-private final Transaction suspended = CURRENT.get();
-private final List<Consumer<Boolean>> listeners = new ArrayList<>();
+    /** Commits when it is closed. */
+    public static final class Transaction implements AutoCloseable {
+        private final Transaction suspended = CURRENT.get();
+        private final List<Consumer<Boolean>> listeners = new ArrayList<>();
 
-@Override
-public void close() {
-CURRENT.set(suspended);
-listeners.forEach(listener -> listener.accept(true));
-}
-}
+        @Override
+        public void close() {
+            CURRENT.set(suspended);
+            listeners.forEach(listener -> listener.accept(true));
+        }
+    }
 }

@@ -1,11 +1,11 @@
 package io.muster.service.mixed;
 
-import io.muster.service.lock.ThreadTransactions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.service.Services;
 import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.Held;
+import io.muster.service.lock.ThreadTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 final class LockWorkload implements Workload {
     private static final List<String> LOCKS = List.of("left", "right");
     private static final Duration STEP = Duration.ofMillis(100);
-private static final Duration WAIT = Duration.ofSeconds(2);
+    private static final Duration WAIT = Duration.ofSeconds(2);
 
     private final Tally tally;
     private final Map<String, Long> newestTokens = new TreeMap<>();
@@ -32,14 +32,14 @@ private static final Duration WAIT = Duration.ofSeconds(2);
     @Override
     public List<String> outcomes() {
         return List.of("lock: released", "lock: lost", "lock: timed out", "lock: shared", "lock: kept for a commit");
-}
+    }
 
-@Override
-public void install(Services services) {
-ThreadTransactions.install(services);
-}
+    @Override
+    public void install(Services services) {
+        ThreadTransactions.install(services);
+    }
 
-@Override
+    @Override
     public Request next(String id, SplittableRandom random) {
         String name = LOCKS.get(random.nextInt(LOCKS.size()));
         // Some holds outlast the lease.
@@ -50,7 +50,7 @@ ThreadTransactions.install(services);
                     ? services.locks().readWriteLock(name).readLock()
                     : services.locks().lock(name);
             try (var transaction = id.hashCode() % 3 == 0 ? ThreadTransactions.open() : null;
-Held held = transaction == null ? lock.acquire(WAIT) : takeTwice(services, lock)) {
+                    Held held = transaction == null ? lock.acquire(WAIT) : takeTwice(services, lock)) {
                 tally.count(hold(services, name, held, read, steps) ? "lock: released" : "lock: lost");
             } catch (TimeoutException e) {
                 tally.count("lock: timed out");
@@ -59,18 +59,18 @@ Held held = transaction == null ? lock.acquire(WAIT) : takeTwice(services, lock)
     }
 
     /** Closes a hold inside a transaction. If its token comes back, no excluded holder may have come in between. */
-private Held takeTwice(Services services, ClusterLock lock) throws InterruptedException, TimeoutException {
-Held first = lock.acquire(WAIT);
-first.close();
-services.node().host().sleep(STEP);
-Held again = lock.acquire(WAIT);
-if (again.token() == first.token()) {
-tally.count("lock: kept for a commit");
-}
-return again;
-}
+    private Held takeTwice(Services services, ClusterLock lock) throws InterruptedException, TimeoutException {
+        Held first = lock.acquire(WAIT);
+        first.close();
+        services.node().host().sleep(STEP);
+        Held again = lock.acquire(WAIT);
+        if (again.token() == first.token()) {
+            tally.count("lock: kept for a commit");
+        }
+        return again;
+    }
 
-/** No time passes between {@code valid()} and the comparison, so even a paused holder must see the newest token. */
+    /** No time passes between {@code valid()} and the comparison, so even a paused holder must see the newest token. */
     private boolean hold(Services services, String name, Held held, boolean read, int steps)
             throws InterruptedException {
         for (int step = 0; step < steps; step++) {

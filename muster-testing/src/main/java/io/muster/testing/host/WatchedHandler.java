@@ -184,6 +184,11 @@ final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, 
     }
 
     @Override
+    public List<String> secrets(byte[] command) {
+        return Inspectable.of(replica).secrets(command);
+    }
+
+    @Override
     public @Nullable String showCommand(byte[] command) {
         return replica.showCommand(command);
     }

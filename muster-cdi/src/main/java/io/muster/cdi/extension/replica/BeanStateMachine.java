@@ -18,6 +18,7 @@ import io.muster.codec.state.Precopy;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.ZonedTimes;
 import io.muster.codec.view.Excerpt;
+import io.muster.codec.view.JsonValues;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.platform.ProbeScope;
@@ -325,6 +326,13 @@ public final class BeanStateMachine
     @Override
     public String describe(byte[] command) {
         return CommandTable.name(command);
+    }
+
+    @Override
+    public List<String> secrets(byte[] command) {
+        CommandTable.Call call = table.decode(command, 0);
+        var codec = call.command().method().arguments();
+        return JsonValues.secrets(codec, codec.encode(call.arguments()));
     }
 
     @Override

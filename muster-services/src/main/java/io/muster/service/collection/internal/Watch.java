@@ -6,6 +6,7 @@ import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.Subscriber;
+import io.muster.codec.view.SensitiveValues;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.collection.Change;
 import io.muster.service.internal.Bytes;
@@ -139,9 +140,24 @@ final class Watch<K, V> implements Subscriber {
             access.stored().beforeRead();
             report.run();
         } catch (Throwable e) {
-            UserFailures.log(
-                    Level.WARNING, ServiceCodes.WATCHER_FAILED + " a watcher of '" + access.name() + "' failed", e);
+            logFailure(e, null);
         }
+    }
+
+    private void tell(Change<K, V> change) {
+        try {
+            watcher.accept(change);
+        } catch (Throwable e) {
+            logFailure(e, change);
+        }
+    }
+
+    private void logFailure(Throwable thrown, @Nullable Change<K, V> change) {
+        UserFailures.log(
+                Level.WARNING,
+                ServiceCodes.WATCHER_FAILED + " a watcher of '" + access.name() + "' failed",
+                thrown,
+                SensitiveValues.in(change));
     }
 
     private void checkClaims() {
@@ -160,7 +176,7 @@ final class Watch<K, V> implements Subscriber {
             Map<K, V> decoded = new LinkedHashMap<>();
             content.entries()
                     .forEach(entry -> decoded.put(keys.apply(entry.key()), values.decodeRemoved(entry.value())));
-            watcher.accept(new Change.Reset<>(Collections.unmodifiableMap(decoded), covered));
+            tell(new Change.Reset<>(Collections.unmodifiableMap(decoded), covered));
         }
     }
 
@@ -195,7 +211,7 @@ final class Watch<K, V> implements Subscriber {
     private void report(DataTable.Changed change) {
         K key = keys.apply(change.key());
         V value = values.decodeRemoved(change.value());
-        watcher.accept(
+        tell(
                 change.removed()
                         ? new Change.Removed<>(key, value, change.expired(), change.version())
                         : new Change.Put<>(key, value, change.version()));

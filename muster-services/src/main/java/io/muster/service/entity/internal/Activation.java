@@ -1,10 +1,11 @@
 package io.muster.service.entity.internal;
 
+import io.muster.codec.TypeCodec;
+import io.muster.codec.view.JsonValues;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.OnIdle;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.builds.Unreadable;
 import java.lang.System.Logger.Level;
@@ -14,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -59,6 +61,8 @@ final class Activation {
     private final AtomicBoolean outdated = new AtomicBoolean();
     private final Address address;
     private final EntityModel model;
+    private volatile List<String> latestSecrets = List.of();
+    private volatile List<String> stateSecrets = List.of();
     private final AtomicReferenceArray<@Nullable Object> objects;
 
     /** A call that waits in the mailbox or runs on one of the entity's threads. */
@@ -94,6 +98,25 @@ final class Activation {
 
     EntityType<?> type() {
         return model.type();
+    }
+
+    /** Notes a state that the code has read or saved. A failure may also quote the one that it has replaced. */
+    void saw(TypeCodec<?> codec, Bytes state) {
+        List<String> next = JsonValues.secrets(codec, state.array());
+        if (!next.equals(latestSecrets)) {
+            stateSecrets = Stream.concat(latestSecrets.stream(), next.stream()).toList();
+            latestSecrets = next;
+        }
+    }
+
+    /** Returns the sensitive values that the failure of a call may quote. */
+    List<String> secrets(RpcMethod method, Bytes arguments) {
+        return Stream.concat(JsonValues.secrets(method.arguments(), arguments.array()).stream(), stateSecrets.stream())
+                .toList();
+    }
+
+    List<String> stateSecrets() {
+        return stateSecrets;
     }
 
     boolean idle() {
@@ -182,7 +205,7 @@ final class Activation {
         try {
             type().container().dispose(object);
         } catch (Throwable e) {
-            Driver.LOG.log(Level.WARNING, address + " failed while it was closed", UserFailures.unlessCrash(e));
+            UserFailures.log(Level.WARNING, address + " failed while it was closed", e, stateSecrets);
         }
     }
 

@@ -3,7 +3,7 @@ package io.muster.service.entity.internal;
 import io.muster.CommandRejectedException;
 import io.muster.MusterConfig;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.view.JsonValues;
+import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.inbox.Address;
@@ -14,7 +14,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.Secrets;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
@@ -182,7 +181,7 @@ final class Delivery implements Activation.Job {
                 method.transactional());
         while (true) {
             Turn turn = newTurn();
-            SqlSteps.Result result = worker.sql().run(step, connection -> {
+            SqlSteps.Result result = worker.sql().run(step, this::secrets, connection -> {
                 turn.lend(connection);
                 InboxCommand.Done done = turn.run(() -> invoke(turn));
                 if (!leader.active()) {
@@ -252,17 +251,16 @@ final class Delivery implements Activation.Job {
                                 : thrown);
     }
 
+    private List<String> secrets() {
+        return entity.secrets(method, message.call().arguments());
+    }
+
     private InboxCommand failed(Throwable thrown) {
         int delivery = message.failures() + 1;
-        List<String> secrets = JsonValues.secrets(
-                method.arguments(), message.call().arguments().array());
+        List<String> secrets = secrets();
         Level level = delivery == 1 ? Level.WARNING : Level.DEBUG;
         String line = ServiceCodes.ENTITY_THREW + " delivery " + delivery + " of " + this + " failed";
-        if (secrets.isEmpty()) {
-            Driver.LOG.log(level, line, thrown);
-        } else {
-            Driver.LOG.log(level, line + ": " + MessageSecrets.stackTrace(thrown, secrets));
-        }
+        UserFailures.log(level, line, thrown, secrets);
         if (entity.type().concurrency() == 1) {
             // Discards the entity's objects, because the failure may have left their fields half changed.
             entity.reset();

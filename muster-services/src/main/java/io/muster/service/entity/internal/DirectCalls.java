@@ -4,7 +4,6 @@ import io.muster.Host;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.internal.inbox.InboxCommand;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.builds.Unreadable;
@@ -41,7 +40,12 @@ final class DirectCalls {
     private boolean ended;
 
     private record OpenStream(
-            Activation entity, RpcMethod method, Stream<?> source, Iterator<?> elements, long usedAt) {}
+            Activation entity,
+            RpcMethod method,
+            Bytes arguments,
+            Stream<?> source,
+            Iterator<?> elements,
+            long usedAt) {}
 
     DirectCalls(EntityWorker worker) {
         this.worker = worker;
@@ -105,6 +109,7 @@ final class DirectCalls {
                                 ? run(
                                         entity,
                                         method,
+                                        call.arguments(),
                                         new Turn(worker, entity, null, id, call).cancelledWhen(late),
                                         () -> begin(entity, method, request))
                                 : new DirectResponse.Refused("it is busy"));
@@ -149,7 +154,8 @@ final class DirectCalls {
         worker.dispatch(entity);
     }
 
-    private DirectResponse run(Activation entity, RpcMethod method, Turn turn, Callable<DirectResponse> code) {
+    private DirectResponse run(
+            Activation entity, RpcMethod method, Bytes arguments, Turn turn, Callable<DirectResponse> code) {
         Turn.Ending<DirectResponse> ending = turn.attempt(code);
         Throwable failure = ending.failure();
         worker.count(entity, failure == null ? "returned" : "threw");
@@ -160,10 +166,11 @@ final class DirectCalls {
             return new DirectResponse.Interrupted();
         }
         if (!method.declares(failure)) {
-            Driver.LOG.log(
+            UserFailures.log(
                     Level.WARNING,
                     ServiceCodes.ENTITY_THREW + " " + method.name() + " of " + entity.address() + " failed",
-                    failure);
+                    failure,
+                    entity.secrets(method, arguments));
         }
         return new DirectResponse.Threw(method.encodeFailure(failure));
     }
@@ -176,7 +183,9 @@ final class DirectCalls {
         Stream<?> source = (Stream<?>) Objects.requireNonNull(result, "the method returned null instead of a stream");
         Iterator<?> elements = request.tell() ? Collections.emptyIterator() : source.iterator();
         worker.change(() -> entity.openStreams++);
-        return page(lastStream.incrementAndGet(), new OpenStream(entity, method, source, elements, 0));
+        return page(
+                lastStream.incrementAndGet(),
+                new OpenStream(entity, method, request.call().arguments(), source, elements, 0));
     }
 
     private DirectResponse page(long number, OpenStream stream) {
@@ -192,7 +201,12 @@ final class DirectCalls {
                 bytes += page.getLast().size();
             }
             OpenStream used = new OpenStream(
-                    stream.entity(), stream.method(), stream.source(), stream.elements(), host().nanoTime());
+                    stream.entity(),
+                    stream.method(),
+                    stream.arguments(),
+                    stream.source(),
+                    stream.elements(),
+                    host().nanoTime());
             kept = worker.locked(() -> !ended && streams.put(number, used) == null);
             return new DirectResponse.Page(worker.leader().token(), number, page);
         } finally {
@@ -220,6 +234,7 @@ final class DirectCalls {
                         : run(
                                 stream.entity(),
                                 stream.method(),
+                                stream.arguments(),
                                 new Turn(worker, stream.entity(), null, id, null),
                                 () -> page(request.stream(), stream));
             });
@@ -231,10 +246,11 @@ final class DirectCalls {
         try {
             stream.source().close();
         } catch (Throwable e) {
-            Driver.LOG.log(
+            UserFailures.log(
                     Level.WARNING,
                     "a stream of " + stream.entity().address() + " failed while it was closed",
-                    UserFailures.unlessCrash(e));
+                    e,
+                    stream.entity().secrets(stream.method(), stream.arguments()));
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.service.entity.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -378,7 +379,7 @@ final class EntityWorker implements PartWorker {
                             Driver.LOG.log(
                                     Level.WARNING,
                                     "the @OnIdle method of " + entity.address() + " failed",
-                                    asked.failure());
+                                    Secrets.masked(asked.failure(), entity.stateSecrets()));
                         }
                         gone = !Objects.equals(asked.value(), false);
                         if (gone) {

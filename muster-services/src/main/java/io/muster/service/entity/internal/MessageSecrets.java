@@ -2,12 +2,9 @@ package io.muster.service.entity.internal;
 
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.StoredMessage;
-import io.muster.service.internal.Secrets;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 
-/** Keeps the sensitive arguments of stored messages out of listings, failure texts and the log. */
+/** Keeps the sensitive arguments of stored messages out of listings. */
 public final class MessageSecrets {
     private MessageSecrets() {}
 
@@ -27,16 +24,5 @@ public final class MessageSecrets {
                                 message.failure())
                         : message)
                 .toList();
-    }
-
-    /** Returns a stack trace as masked text, or its class name if the exception cannot be printed. */
-    static String stackTrace(Throwable thrown, List<String> secrets) {
-        StringWriter text = new StringWriter();
-        try {
-            thrown.printStackTrace(new PrintWriter(text));
-        } catch (RuntimeException unprintable) {
-            return thrown.getClass().getName();
-        }
-        return Secrets.masked(text.toString(), secrets);
     }
 }

@@ -223,6 +223,7 @@ final class Turn {
             return Optional.empty();
         }
         TypeCodec<Object> codec = worker.registry().stateCodec(type);
+        entity.saw(codec, bytes);
         try {
             worker.registry()
                     .waiting()
@@ -269,7 +270,10 @@ final class Turn {
         } catch (Unreadable retyped) {
             throw held(retyped);
         }
-        replaceState(RpcMethod.bounded(worker.registry().stateCodec(type).encodeStored(state), "state", address()));
+        TypeCodec<Object> codec = worker.registry().stateCodec(type);
+        Bytes encoded = RpcMethod.bounded(codec.encodeStored(state), "state", address());
+        entity.saw(codec, encoded);
+        replaceState(encoded);
     }
 
     void replaceState(Bytes state) {

@@ -9,61 +9,61 @@ import org.jspecify.annotations.Nullable;
 
 /** The transaction of the calling thread: that of JTA, or else that of a running SQL step. Thread-safe. */
 public final class CurrentTransaction {
-private static final ThreadLocal<@Nullable Step> STEP = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Step> STEP = new ThreadLocal<>();
 
-private final Supplier<Transactions> container;
+    private final Supplier<Transactions> container;
 
-private static final class Step {
-final List<Runnable> listeners = new ArrayList<>();
-}
+    private static final class Step {
+        final List<Runnable> listeners = new ArrayList<>();
+    }
 
-/** Creates the view of the transactions that a container may provide later. */
-public CurrentTransaction(Supplier<Transactions> container) {
-this.container = container;
-}
+    /** Creates the view of the transactions that a container may provide later. */
+    public CurrentTransaction(Supplier<Transactions> container) {
+        this.container = container;
+    }
 
-/** Runs an SQL step, including its commit or rollback. */
-static SqlSteps.Result ofStep(Supplier<SqlSteps.Result> attempt) {
-Step step = new Step();
-STEP.set(step);
-try {
-return attempt.get();
-} finally {
-STEP.remove();
-step.listeners.forEach(Runnable::run);
-}
-}
+    /** Runs an SQL step, including its commit or rollback. */
+    static SqlSteps.Result ofStep(Supplier<SqlSteps.Result> attempt) {
+        Step step = new Step();
+        STEP.set(step);
+        try {
+            return attempt.get();
+        } finally {
+            STEP.remove();
+            step.listeners.forEach(Runnable::run);
+        }
+    }
 
-/** Returns an object that identifies the transaction, or null if there is none. */
-public @Nullable Object key() {
-try {
-Object key = container.get().key();
-if (key != null) {
-return key;
-}
-} catch (RuntimeException | LinkageError e) {
-Driver.LOG.log(Level.DEBUG, "the transaction manager has not answered", e);
-}
-return STEP.get();
-}
+    /** Returns an object that identifies the transaction, or null if there is none. */
+    public @Nullable Object key() {
+        try {
+            Object key = container.get().key();
+            if (key != null) {
+                return key;
+            }
+        } catch (RuntimeException | LinkageError e) {
+            Driver.LOG.log(Level.DEBUG, "the transaction manager has not answered", e);
+        }
+        return STEP.get();
+    }
 
-/**
- * Runs a listener once the transaction has committed or rolled back.
- *
- * @return false if the transaction takes no listener, because it has begun to end or can only roll back
- */
-public boolean afterCompletion(Runnable listener) {
-if (key() instanceof Step step) {
-return step.listeners.add(listener);
-}
-try {
-if (container.get().active()) {
-container.get().afterCompletion(committed -> listener.run());
-return true;
-}
-} catch (RuntimeException e) {
-Driver.LOG.log(Level.DEBUG, "the transaction has refused a listener", e);
-}
-return false;
-}
+    /**
+     * Runs a listener once the transaction has committed or rolled back.
+     *
+     * @return false if the transaction takes no listener, because it has begun to end or can only roll back
+     */
+    public boolean afterCompletion(Runnable listener) {
+        if (key() instanceof Step step) {
+            return step.listeners.add(listener);
+        }
+        try {
+            if (container.get().active()) {
+                container.get().afterCompletion(committed -> listener.run());
+                return true;
+            }
+        } catch (RuntimeException e) {
+            Driver.LOG.log(Level.DEBUG, "the transaction has refused a listener", e);
+        }
+        return false;
+    }
 }

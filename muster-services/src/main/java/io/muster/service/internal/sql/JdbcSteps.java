@@ -1,6 +1,7 @@
 package io.muster.service.internal.sql;
 
 import io.muster.Host;
+import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
@@ -11,11 +12,13 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +65,7 @@ public final class JdbcSteps implements SqlSteps {
     }
 
     @Override
-    public Result run(Step step, Work work) {
+    public Result run(Step step, Supplier<List<String>> secrets, Work work) {
         DataSource source = database.source();
         SqlAttempt attempt = new SqlAttempt(host(), step.timeout());
         Result result;
@@ -73,10 +76,15 @@ public final class JdbcSteps implements SqlSteps {
         } else if (step.transactional() && database.hasTransactions()) {
             result = inContainer(source, step, work, attempt);
         } else {
-            result = CurrentTransaction.ofStep(() -> attempt.run(source, tables -> { Result prepared = prepare(tables, step);
+            result = CurrentTransaction.ofStep(() -> attempt.run(source, tables -> {
+                Result prepared = prepare(tables, step);
                 return prepared instanceof Committed
                         ? claim(tables, step, key -> attempt.perform(tables, key, step.operation(), work))
-                        : prepared; }));
+                        : prepared;
+            }));
+        }
+        if (result instanceof Stalled quoting) {
+            result = new Stalled(Secrets.masked(quoting.reason(), secrets.get()));
         }
         Throwable wasted = attempt.wasted();
         if (!(result instanceof Stalled)) {

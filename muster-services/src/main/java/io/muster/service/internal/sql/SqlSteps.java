@@ -3,8 +3,10 @@ package io.muster.service.internal.sql;
 import io.muster.service.internal.Bytes;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs steps whose SQL commits together with their result. Implementations are thread-safe. */
@@ -89,7 +91,12 @@ public interface SqlSteps {
     record Fenced() implements Result {}
 
     /** Makes one attempt. */
-    Result run(Step step, Work work);
+    default Result run(Step step, Work work) {
+        return run(step, List::of, work);
+    }
+
+    /** Makes one attempt, and masks the sensitive values of the work in the reason of a stall. */
+    Result run(Step step, Supplier<List<String>> secrets, Work work);
 
     /**
      * Builds the operator's list of executions and entities whose steps have committed in the database but were lost

@@ -1,10 +1,10 @@
 package io.muster.service.internal.sql;
 
-import org.jspecify.annotations.Nullable;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The container's transactions, as far as the services need them. Implementations are thread-safe. */
 public interface Transactions {
@@ -33,10 +33,10 @@ public interface Transactions {
     /** Returns whether the calling thread has a transaction that has not begun to end. */
     boolean active();
 
-/** Returns an object that identifies the calling thread's transaction, or null. */
-default @Nullable Object key() {
-return null;
-}
+    /** Returns an object that identifies the calling thread's transaction, or null. */
+    default @Nullable Object key() {
+        return null;
+    }
 
     /**
      * Registers a listener that learns, when the calling thread's transaction ends, whether it committed. It must not

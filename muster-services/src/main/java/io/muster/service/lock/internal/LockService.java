@@ -1,6 +1,5 @@
 package io.muster.service.lock.internal;
 
-import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Host;
@@ -17,6 +16,7 @@ import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.coordination.CoordinationCommand;
 import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.LockCommand;
+import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.service.internal.stalls.Stall;
 import io.muster.service.lock.ClusterLock;
 import io.muster.service.lock.ClusterReadWriteLock;
@@ -53,7 +53,7 @@ public final class LockService implements Locks {
     private final Host host;
     private final LeaseKeeper keeper;
     private final LockRequests requests;
-private final TransactionHolds holds;
+    private final TransactionHolds holds;
     private final RateLimiters limiters;
     private final Driver expirer;
     private final Runnable unsubscribe;
@@ -63,7 +63,10 @@ private final TransactionHolds holds;
 
     /** Starts the threads that renew this node's lease and, on a member, expire the leases that are not renewed. */
     public LockService(
-            ServiceGroup<CoordinationCommand, CoordinationReply> group, LockTable table, CallContexts contexts, CurrentTransaction transaction) {
+            ServiceGroup<CoordinationCommand, CoordinationReply> group,
+            LockTable table,
+            CallContexts contexts,
+            CurrentTransaction transaction) {
         MusterConfig config = group.node().config();
         Duration ttl = config.get(ServiceKeys.LEASE_TTL)
                 .orElse(config.timing().electionTimeout().multipliedBy(3));
@@ -75,7 +78,7 @@ private final TransactionHolds holds;
         this.keeper = new LeaseKeeper(group, queries, ttl);
         this.requests = new LockRequests(group, queries, keeper);
         this.holds = new TransactionHolds(group, requests, transaction);
-this.limiters = new RateLimiters(group);
+        this.limiters = new RateLimiters(group);
         this.expirer = Driver.dedicated(host, "muster-lease-expiry");
         // Lost notices need no action: at each renewal, the keeper compares its claims with the replicated ones.
         Consumer<Object> onNotice = notice -> {

@@ -1,6 +1,5 @@
 package io.muster.service.schedule.internal;
 
-import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.MusterNode;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.ServiceGroup;
@@ -12,6 +11,7 @@ import io.muster.service.internal.coordination.CoordinationReply;
 import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.ProblemSource;
+import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.internal.LockService;
 import io.muster.service.schedule.ClusterSchedules;
@@ -29,7 +29,7 @@ public final class TaskModule implements ServiceModule, ProblemSource {
     private final ServiceState<CoordinationCommand, CoordinationReply> handler =
             new ServiceState<>("locks", CoordinationCommand.class, CoordinationReply.class, state);
     private final CallContexts contexts;
-private final CurrentTransaction transaction;
+    private final CurrentTransaction transaction;
     private final Stalls stalls;
     private volatile @Nullable Running running;
 
@@ -43,7 +43,7 @@ private final CurrentTransaction transaction;
 
     /** Creates the module, which runs the application's code in the scope of the given contexts. */
     public TaskModule(CallContexts contexts, Stalls stalls, CurrentTransaction transaction) {
-this.transaction = transaction;
+        this.transaction = transaction;
         this.stalls = stalls;
         this.contexts = contexts;
     }

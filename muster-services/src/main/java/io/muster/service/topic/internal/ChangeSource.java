@@ -287,6 +287,11 @@ public final class ChangeSource
     }
 
     @Override
+    public List<String> secrets(byte[] command) {
+        return Inspectable.of(handler).secrets(command);
+    }
+
+    @Override
     public @Nullable String showCommand(byte[] command) {
         return handler.showCommand(command);
     }

@@ -188,7 +188,8 @@ final class ChannelProducer<T> implements TopicProducer<T> {
             UserFailures.log(
                     Level.WARNING,
                     ServiceCodes.STREAM_CALLBACK_FAILED + " the sink of topic '" + topic + "' failed",
-                    e);
+                    e,
+                    type.secrets(lost.message()));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterException;
+import io.muster.codec.view.Secrets;
+import io.muster.codec.view.SensitiveValues;
 import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Driver;
@@ -189,7 +191,9 @@ final class DurableConsumer<T> {
             }
             handler.handle(message);
         } catch (Throwable e) {
-            throw new HandlerFailure(page.offset(position), UserFailures.unlessCrash(e));
+            throw new HandlerFailure(
+                    page.offset(position),
+                    Secrets.masked(UserFailures.unlessCrash(e), SensitiveValues.in(message.value())));
         } finally {
             // Clears any interrupt that the handler has left, which would end the consumer's loop. If the lock was
             // lost, the loop ends anyway.

@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.OverloadedException;
+import io.muster.codec.view.SensitiveValues;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
@@ -27,6 +28,9 @@ final class FlowSubscription<T> implements Flow.Subscription {
     private final AtomicLong demand = new AtomicLong();
     private volatile boolean cancelled;
     private volatile @Nullable IllegalArgumentException misuse;
+
+    /** The last message that the subscriber got, which its failure may quote. */
+    private @Nullable T latest;
 
     private FlowSubscription(TransientHub hub, TopicReceiver<T> receiver) {
         this.receiver = receiver;
@@ -66,7 +70,8 @@ final class FlowSubscription<T> implements Flow.Subscription {
             UserFailures.log(
                     Level.WARNING,
                     ServiceCodes.STREAM_CALLBACK_FAILED + " a Flow.Subscriber of a topic failed, and was cancelled",
-                    e);
+                    e,
+                    SensitiveValues.in(latest));
         }
     }
 
@@ -87,6 +92,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
             }
             if (message.isPresent()) {
                 demand.decrementAndGet();
+                latest = message.get();
                 onNext.handle(message.get());
             }
         }

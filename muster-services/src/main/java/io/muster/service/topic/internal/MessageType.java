@@ -4,6 +4,7 @@ import io.muster.ServiceException;
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
+import io.muster.codec.view.JsonValues;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
@@ -13,6 +14,7 @@ import io.muster.service.internal.WriteScope;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.builds.StoredPlace;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +90,11 @@ public record MessageType<T>(
         }
         builds.announce();
         return UserValues.encode(() -> encoder.apply(message), name, BYTES_MAX, "a message may have 256 KiB");
+    }
+
+    /** Returns the sensitive values in a message, which the failure of a handler may quote. */
+    List<String> secrets(Bytes message) {
+        return JsonValues.secrets(codec, message.array());
     }
 
     void beforeWrite() {

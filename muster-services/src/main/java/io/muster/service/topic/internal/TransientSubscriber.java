@@ -292,7 +292,11 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
                     Objects.requireNonNull(handler).handle(value);
                 }
             } catch (Throwable e) {
-                UserFailures.log(Level.WARNING, "a subscriber of topic '" + topic + "' failed", e);
+                UserFailures.log(
+                        Level.WARNING,
+                        "a subscriber of topic '" + topic + "' failed",
+                        e,
+                        type.secrets(message.value()));
             }
             // The next message must not inherit an interrupt.
             Thread.interrupted();

@@ -1,7 +1,7 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.codec.view.Secrets;
 import io.muster.service.internal.Bytes;
-import io.muster.service.internal.Secrets;
 import io.muster.service.workflow.WorkflowState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.muster.service.workflow.internal;
 
 import io.muster.codec.type.Added;
+import io.muster.codec.view.Secrets;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
-import io.muster.service.internal.Secrets;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

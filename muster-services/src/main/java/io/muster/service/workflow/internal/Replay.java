@@ -24,7 +24,7 @@ final class Replay {
     Ending run(WorkflowCode<?, ?> code, Bytes input) {
         context.enter();
         try {
-            return end(code, input).masking(context.messages().secrets());
+            return end(code, input);
         } finally {
             context.leave();
         }

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal;
 
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.view.JsonValues;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -42,7 +42,7 @@ final class RunContext implements WorkflowContext {
     private final WorkflowType type;
     private final Steps steps;
     private final Steps.Run run;
-    private final RandomGenerator random;
+
     private final ArrayDeque<Compensation> compensations = new ArrayDeque<>();
     private final TreeMap<Integer, Task<?>> unjoined = new TreeMap<>();
     private final StepFailures failures = new StepFailures();
@@ -51,6 +51,8 @@ final class RunContext implements WorkflowContext {
 
     private final CodeWatchdog.Watch watch;
     private final RunMessages messages;
+    private final Set<String> secrets;
+    private @Nullable RandomGenerator random;
     private Instant now;
     private boolean compensating;
     private @Nullable Bytes nextInput;
@@ -70,16 +72,15 @@ final class RunContext implements WorkflowContext {
         }
     }
 
-    RunContext(WorkflowCatalog catalog, WorkflowType type, Steps steps) {
+    RunContext(WorkflowCatalog catalog, WorkflowType type, Steps steps, Set<String> secrets) {
+        this.secrets = secrets;
         this.catalog = catalog;
         this.type = type;
         this.steps = steps;
-        this.messages = new RunMessages(catalog.payloads(), steps, this::tell);
+        this.messages = new RunMessages(catalog.payloads(), steps, this::tell, secrets);
         this.run = steps.run();
         this.now = run.started();
         this.watch = catalog.monitor().watchdog().watch(type.name(), run.key());
-        // The algorithm of java.util.Random is specified, so a newer JDK replays the same numbers.
-        this.random = new Random(run.seed());
     }
 
     /** Marks this thread as the one that runs the code. */
@@ -166,6 +167,9 @@ final class RunContext implements WorkflowContext {
 
     @Override
     public RandomGenerator random() {
+        if (random == null) {
+            random = RunRandom.of(run);
+        }
         return random;
     }
 
@@ -260,6 +264,7 @@ final class RunContext implements WorkflowContext {
     /** Receives a call of an activity from its proxy or interceptor. */
     @Nullable
     Object call(ActivityType activity, Bytes arguments) {
+        secrets.addAll(activity.secrets(arguments));
         Call call = new Call(activity, arguments);
         if (captured == null) {
             return this.<@Nullable Object>launch(call, true).join();
@@ -285,6 +290,7 @@ final class RunContext implements WorkflowContext {
     }
 
     private @Nullable Object resultOf(String what, TypeCodec<Object> codec, Steps.Result result) {
+        secrets.addAll(JsonValues.secrets(codec, result.value().array()));
         try {
             return this.<@Nullable Object>whole(() -> catalog.payloads().decodeWhole(what, codec, result.value()));
         } catch (ServiceException refusal) {
@@ -345,6 +351,7 @@ final class RunContext implements WorkflowContext {
         }
         WorkflowType child = whole(catalog.require(childClass)::checked);
         Bytes encoded = encode(child.name(), () -> child.encodeInput(input), () -> child.encodeRecordedInput(input));
+        secrets.addAll(JsonValues.secrets(child.inputCodec(), encoded.array()));
         int slot = engine(() -> steps.child(child, encoded));
         return new Step<>(slot, result -> {
             Fault fault = result.fault();
@@ -455,10 +462,6 @@ final class RunContext implements WorkflowContext {
         }
         steps.undoing(next.number());
         return next.code();
-    }
-
-    RunMessages messages() {
-        return messages;
     }
 
     StepFailures failures() {

@@ -4,8 +4,6 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Names;
 import io.muster.service.workflow.Request;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -17,10 +15,11 @@ final class RunMessages {
     private final Steps steps;
     private final Consumer<Runnable> engine;
     private final Map<String, Integer> publishedSizes = new HashMap<>();
-    private final Set<String> secrets = new LinkedHashSet<>();
+    private final Set<String> secrets;
 
     /** Creates the messages of a replay. Each call on {@code steps} must be made through {@code engine}. */
-    RunMessages(Payloads payloads, Steps steps, Consumer<Runnable> engine) {
+    RunMessages(Payloads payloads, Steps steps, Consumer<Runnable> engine, Set<String> secrets) {
+        this.secrets = secrets;
         this.payloads = payloads;
         this.steps = steps;
         this.engine = engine;
@@ -28,7 +27,7 @@ final class RunMessages {
 
     void publish(String name, Object value) {
         String what = "the published value '" + Names.check("published value", name) + "'";
-        Bytes encoded = payloads.typed(what, Objects.requireNonNull(value, what));
+        Bytes encoded = encode(what, value);
         Map<String, Integer> next = new HashMap<>(publishedSizes);
         next.put(name, encoded.size());
         if (next.size() > Steps.PUBLISHED_MAX
@@ -40,9 +39,10 @@ final class RunMessages {
         engine.accept(() -> steps.publish(name, encoded));
     }
 
-    /** Returns the sensitive values of the received signals, which an exception of the code may quote. */
-    List<String> secrets() {
-        return List.copyOf(secrets);
+    private Bytes encode(String what, Object value) {
+        Bytes encoded = payloads.typed(what, Objects.requireNonNull(value, what));
+        secrets.addAll(payloads.secrets(value, encoded));
+        return encoded;
     }
 
     /** Decodes a signal or a request. */
@@ -60,7 +60,7 @@ final class RunMessages {
             @Override
             public void answer(Object answer) {
                 String what = "the answer to '" + name + "'";
-                send(new WorkflowEngine.Answer(payloads.typed(what, Objects.requireNonNull(answer, what)), null));
+                send(new WorkflowEngine.Answer(encode(what, answer), null));
             }
 
             @Override

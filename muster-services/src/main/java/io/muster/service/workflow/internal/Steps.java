@@ -29,9 +29,16 @@ public interface Steps {
      * @param runId the id of its execution
      * @param version the version that it runs with
      * @param seed a number that differs between runs
+     * @param secret the key of its random values, or null if an older version of Muster may run it
      * @param started the engine's time of its start
      */
-    record Run(String key, String runId, int version, long seed, Instant started) {}
+    record Run(
+            String key,
+            String runId,
+            int version,
+            long seed,
+            @Nullable Bytes secret,
+            Instant started) {}
 
     /**
      * How a step has ended.

@@ -1,8 +1,11 @@
 package io.muster.service.workflow.internal;
 
+import io.muster.Host;
 import io.muster.bytecode.CodeFingerprint;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.ServiceCodes;
+import io.muster.platform.SecretSource;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -34,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,6 +57,7 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     private final Set<Class<?>> implementations = ConcurrentHashMap.newKeySet();
     private final CallContexts contexts;
     private volatile @Nullable WorkflowMonitor monitor;
+    private volatile BooleanSupplier secretsSupported = () -> false;
 
     private volatile boolean complete;
     private volatile Set<String> declared = workflows.keySet();
@@ -77,6 +82,16 @@ public final class WorkflowCatalog implements WorkflowRegistry {
     /** Returns the tracker of the work that waits because this node's build cannot run it. */
     public WaitingWork waiting() {
         return waiting;
+    }
+
+    /** Sets the test of whether all members draw a run's random values from its secret. */
+    public void useSecretsIf(BooleanSupplier supported) {
+        secretsSupported = supported;
+    }
+
+    /** Returns a secret for an execution on an external engine, or null while a member may ignore it. */
+    public @Nullable Bytes newSecret(Host host) {
+        return secretsSupported.getAsBoolean() ? Bytes.of(((SecretSource) host.system()).newSecret()) : null;
     }
 
     /** Returns the context carriers of this node. */

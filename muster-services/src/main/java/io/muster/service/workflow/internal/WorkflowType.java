@@ -176,26 +176,25 @@ public final class WorkflowType implements RecordedArguments.Callee {
         }
     }
 
-    /** Runs the code and any compensations on this thread. An {@link Error} of the engine passes through. */
-    public Ending run(Steps steps, Bytes encodedInput) {
+    /**
+     * Runs the code and any compensations on this thread. An {@link Error} of the engine or the code passes through.
+     *
+     * @param secrets receives the sensitive values that the code gets or passes on, which such an error may quote
+     */
+    public Ending run(Steps steps, Bytes encodedInput, Set<String> secrets) {
+        secrets.addAll(JsonValues.secrets(input, encodedInput.array()));
         try {
             Ending ending = catalog.contexts()
                     .run(
                             steps.context(),
-                            () -> instances.with(code ->
-                                    new Replay(this, new RunContext(catalog, this, steps)).run(code, encodedInput)));
-            return masked(ending, encodedInput);
+                            () -> instances.with(code -> new Replay(this, new RunContext(catalog, this, steps, secrets))
+                                    .run(code, encodedInput)));
+            return ending.masking(List.copyOf(secrets));
         } catch (Exception e) {
-            return masked(
-                    new Ending.Parked(
-                            "the workflow's instance failed: " + Fault.of(e).text(), e, -1),
-                    encodedInput);
+            return new Ending.Parked(
+                            "the workflow's instance failed: " + Fault.of(e).text(), e, -1)
+                    .masking(List.copyOf(secrets));
         }
-    }
-
-    /** Returns an ending with the sensitive values of an input masked in its texts. */
-    public Ending masked(Ending ending, Bytes encodedInput) {
-        return ending.masking(JsonValues.secrets(input, encodedInput.array()));
     }
 
     /** Returns this workflow, or throws {@link Unreadable} if this node would misread its inputs or results. */

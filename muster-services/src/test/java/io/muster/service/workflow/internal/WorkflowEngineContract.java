@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Sensitive;
 import io.muster.ServiceException;
 import io.muster.service.workflow.ActivityFailedException;
 import io.muster.service.workflow.ChildFailedException;
@@ -286,5 +287,18 @@ public abstract class WorkflowEngineContract extends WorkflowEngineContractOrdin
             cursor = page.cursor();
         } while (!cursor.isEmpty());
         return found;
+    }
+
+    public record Pin(@Sensitive String digits) {}
+
+    @Test
+    void anErrorDoesNotShowASensitiveSignal() {
+        var run = start("k", (wf, work) -> {
+            throw new AssertionError("wrong " + wf.receive("pin", Pin.class));
+        });
+        run.signal("pin", new Pin("7391"));
+
+        String failure = reach(run, WorkflowState.PARKED).failure();
+        assertTrue(failure.contains("wrong Pin[digits=***]"), failure);
     }
 }

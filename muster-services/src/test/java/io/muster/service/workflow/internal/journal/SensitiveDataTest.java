@@ -69,6 +69,17 @@ class SensitiveDataTest extends JournalFixture {
         }
     }
 
+    public interface Issuer {
+        Card issue(@Sensitive String pin);
+    }
+
+    public record Issue(Issuer issuer) implements WorkflowCode<String, String> {
+        @Override
+        public String run(String input, WorkflowContext wf) {
+            throw new IllegalStateException("unexpected " + issuer.issue(PIN) + " for " + PIN);
+        }
+    }
+
     public record Check() implements WorkflowCode<Card, String> {
         @Override
         public String run(Card card, WorkflowContext wf) {
@@ -144,6 +155,20 @@ class SensitiveDataTest extends JournalFixture {
         var run = workflows.start(Check.class, "k", new Card("Ann", NUMBER));
         assertTrue(reach(run, WorkflowState.PARKED).failure().contains("number=***"));
         assertNoSecret(run.details().toString());
+        assertNoSecretInTheLog();
+    }
+
+    @Test
+    void theResultsAndArgumentsOfStepsAreMasked() {
+        deployment = services -> {
+            Issuer issuer = services.workflowRegistry()
+                    .activities(Issuer.class, pin -> new Card("Ann", NUMBER), name -> ActivityOptions.DEFAULT);
+            services.workflowRegistry().register(Issue.class, WorkflowOptions.named("issue"), () -> new Issue(issuer));
+        };
+        workflows = open();
+        var run = workflows.start(Issue.class, "k", "");
+
+        assertTrue(reach(run, WorkflowState.PARKED).failure().contains("number=***] for ***"));
         assertNoSecretInTheLog();
     }
 

@@ -21,9 +21,11 @@ import io.muster.service.workflow.internal.journal.state.Origin;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import io.muster.service.workflow.internal.journal.state.Slot;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -119,16 +121,16 @@ public abstract class ReplaySteps implements Steps {
 
     /** Replays the code, and returns how it ended, or null if it was suspended. */
     public final @Nullable Ending replay(Host host) throws InterruptedException {
+        Set<String> secrets = new HashSet<>();
         Ending ending;
         try {
-            ending = workflow.run(this, input);
+            ending = workflow.run(this, input, secrets);
         } catch (Unwind e) {
             return parked;
         } catch (Throwable e) {
             // On a simulated node that has crashed, the sleep throws, so the crash is not blamed on the code.
             host.sleep(Duration.ZERO);
-            ending = workflow.masked(
-                    new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1), input);
+            ending = new Ending.Parked("the code threw " + Fault.of(e).text(), e, -1).masking(List.copyOf(secrets));
         }
         if (unwound) {
             return parked;

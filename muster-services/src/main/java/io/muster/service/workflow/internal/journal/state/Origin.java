@@ -102,6 +102,11 @@ public record Origin(
     public Steps.Run run(RunKey key) {
         long seed = runId.getMostSignificantBits() * 31 + runId.getLeastSignificantBits() + generation;
         return new Steps.Run(
-                key.key(), runId.toString(), spec.version(), seed * 0x9E3779B97F4A7C15L, Instant.ofEpochMilli(begun));
+                key.key(),
+                runId.toString(),
+                spec.version(),
+                seed * 0x9E3779B97F4A7C15L,
+                null,
+                Instant.ofEpochMilli(begun));
     }
 }

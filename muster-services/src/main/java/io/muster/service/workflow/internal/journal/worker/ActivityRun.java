@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.Host;
+import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Bytes;
@@ -31,7 +32,6 @@ import io.muster.spi.Tracer;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -318,7 +318,7 @@ final class ActivityRun {
             if (step.row() != null && step.row().succeededBefore()) {
                 return withoutRepeating(sqlStep);
             }
-            return worker.engine().sql().run(sqlStep, connection -> {
+            return worker.engine().sql().run(sqlStep, () -> secrets, connection -> {
                 Bytes result = inTransaction(arguments, connection);
                 requireFits(result);
                 return result;
@@ -508,8 +508,8 @@ final class ActivityRun {
             writer.write(outcome);
         }
         worker.engine().telemetry().attempted(type, cause == null);
-        if (cause != null && fault != null) {
-            Throwable logged = secrets.isEmpty() ? cause : Objects.requireNonNull(fault.recorded());
+        if (cause != null) {
+            Throwable logged = Secrets.masked(cause, secrets);
             worker.engine().catalog().monitor().attemptFailed(type, attempt, logged, retry);
         }
     }
