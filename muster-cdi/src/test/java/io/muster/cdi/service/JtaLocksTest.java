@@ -7,7 +7,7 @@ import com.arjuna.ats.arjuna.common.arjPropertyManager;
 import com.arjuna.ats.internal.arjuna.objectstore.VolatileStore;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionManagerImple;
 import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionSynchronizationRegistryImple;
-import io.muster.MusterNode;
+import io.muster.Host;
 import io.muster.cdi.ClusterScheduled;
 import io.muster.cdi.ClusterSingleton;
 import io.muster.service.lock.Held;
@@ -75,7 +75,7 @@ class JtaLocksTest {
     @Priority(Interceptor.Priority.PLATFORM_BEFORE + 200)
     static class Required {
         @Inject
-        MusterNode node;
+        Host host;
 
         @AroundInvoke
         Object around(InvocationContext call) throws Exception {
@@ -83,7 +83,7 @@ class JtaLocksTest {
             try {
                 Object result = call.proceed();
                 // Lets the other simulated callers run, as a flush over a network would.
-                node.host().sleep(Duration.ofMillis(50));
+                host.sleep(Duration.ofMillis(50));
                 if (result instanceof Flush flush) {
                     flush.run();
                 }
@@ -154,9 +154,9 @@ class JtaLocksTest {
         }
     }
 
-    private static CompletableFuture<Boolean> depositFifty(MusterNode node, Teller teller, PGXADataSource source) {
+    private static CompletableFuture<Boolean> depositFifty(Host host, Teller teller, PGXADataSource source) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        node.host().start("caller", () -> {
+        host.start("caller", () -> {
             try {
                 done.complete(depositFifty(teller, source));
             } catch (Exception e) {
@@ -189,8 +189,7 @@ class JtaLocksTest {
                 execute(connection, "create table account as select 0 as balance, 0::bigint as token");
 
                 List<CompletableFuture<Boolean>> callers = Stream.of("n1", "n1", "n2", "n3")
-                        .map(node ->
-                                depositFifty(sim.bean(node, MusterNode.class), sim.bean(node, Teller.class), source))
+                        .map(node -> depositFifty(sim.bean(node, Host.class), sim.bean(node, Teller.class), source))
                         .toList();
                 callers.forEach(sim::await);
 
@@ -231,7 +230,7 @@ class JtaLocksTest {
     @Test
     void aScheduleAndASingletonCommitInsideTheirHolds(Sim sim) {
         COMMITS.clear();
-        sim.runFor(Duration.ofSeconds(10));
+        sim.advance(Duration.ofSeconds(10));
 
         assertEquals(Set.of("run", "sweep"), COMMITS);
         assertTrue(AdoptionInterceptor.class.getAnnotation(Priority.class).value()

@@ -24,6 +24,7 @@ import jakarta.inject.Inject;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.time.Duration;
+import java.util.logging.Filter;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -46,9 +47,11 @@ class SensitiveFailuresTest {
     private static final String NUMBER = "4111111111111111";
     private static final Card CARD = new Card("Ann", NUMBER);
     private static final Logger LOG = Logger.getLogger("io.muster");
+    private static final Logger NODE_LOG = Logger.getLogger("io.muster.node");
 
     private final ByteArrayOutputStream logged = new ByteArrayOutputStream();
     private final StreamHandler handler = new StreamHandler(logged, new SimpleFormatter());
+    private Filter simulatorFilter;
 
     public record Card(String holder, @Sensitive String number) {}
 
@@ -98,6 +101,7 @@ class SensitiveFailuresTest {
         @Rpc(persisted = true)
         void pay();
 
+        @Rpc
         void check(Card card);
     }
 
@@ -131,12 +135,16 @@ class SensitiveFailuresTest {
     @BeforeEach
     void listen() {
         LOG.addHandler(handler);
+        // The simulator keeps the node's own lines from all handlers.
+        simulatorFilter = NODE_LOG.getFilter();
+        NODE_LOG.setFilter(null);
     }
 
     @AfterEach
     void theLogHasTheFailureWithoutTheValue(Sim sim) {
-        sim.runFor(Duration.ofSeconds(5));
+        sim.advance(Duration.ofSeconds(5));
         LOG.removeHandler(handler);
+        NODE_LOG.setFilter(simulatorFilter);
         handler.flush();
         String text = logged.toString(Charset.defaultCharset());
         assertFalse(text.contains(NUMBER), text);

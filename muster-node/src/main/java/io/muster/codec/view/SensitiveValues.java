@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * JsonValues#secrets}. The search is reflective, so it is meant for after a failure.
  */
 public final class SensitiveValues {
-    /** Bounds the search of a large state, or of an event that refers to a container. The nearest objects come first. */
+    /** Bounds the search of a large state, or of an event that refers to a container. Near objects come first. */
     private static final int OBJECTS_MAX = 200_000;
 
     private static final ClassValue<List<Part>> PARTS = new ClassValue<>() {
