@@ -14,4 +14,6 @@
   <suppress checks="ParameterNumber" files="[\\/]muster[\\/]Member\.java$"/>
   <!-- The application of the runtime suite is test code. -->
   <suppress checks="MissingJavadoc(Type|Method)" files="[\\/]muster-runtimes[\\/]"/>
+  <!-- Constructors of records that leave out the latest components. -->
+  <suppress checks="ParameterNumber" files="(HandshakeInfo|NodeMetadata)\.java"/>
 </suppressions>

@@ -4,4 +4,7 @@ package io.muster.apply;
 public interface KeySizes {
     /** Returns the heap bytes of a group's idempotency keys on this node, or 0 without a replica. It never blocks. */
     long keyBytes(String group);
+
+    /** Returns whether this node's replica of a group has stored an idempotency key. */
+    boolean holdsKey(String group, String key);
 }

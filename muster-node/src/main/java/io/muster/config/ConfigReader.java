@@ -379,7 +379,9 @@ public final class ConfigReader {
         for (ConfigKey<?> key : KeyCatalog.withoutComponent()) {
             if (values.explicit(key) != null) {
                 String value = canonical(key);
+                // A limit that is set replaces its share of the heap, even at its default.
                 if (key.definition().unset().computed()
+                        || HeapBudget.Share.isKey(key.name())
                         || !value.equals(ConfigText.canonicalDefault(key.definition(), preset))) {
                     beans.put(key.name(), value);
                 }

@@ -3,7 +3,6 @@ package io.muster.node;
 import io.muster.Administration.ReleaseStatus;
 import io.muster.ClusterStatus;
 import io.muster.apply.IdempotencyKeys;
-import io.muster.config.RuntimeKeys;
 import io.muster.log.LogStats;
 import io.muster.node.components.NodeComponents;
 import io.muster.node.divergence.DiscardedValues;
@@ -22,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -41,10 +41,9 @@ final class MetricsCollector {
         keys.cover(() -> parts.groups().values().stream()
                 .map(group -> group.state().keys())
                 .toList());
-        parts.counters().telemetry().measureKeys(name -> {
-            LocalGroup group = parts.groups().get(name);
-            return group == null ? 0 : group.state().keys().usage().bytes();
-        });
+        parts.counters().telemetry().measureKeys(name -> Optional.ofNullable(
+                        parts.groups().get(name))
+                .map(group -> group.state().keys()));
         gauges.put("muster_idempotency_budget_bytes", keys::maxBytes);
         gauges.put(
                 "muster_idempotency_used_bytes",
@@ -132,10 +131,7 @@ final class MetricsCollector {
         values.put("muster_idempotency_bytes" + label, keys.bytes());
         values.put(
                 "muster_idempotency_fill_ppm" + label,
-                keys.bytes()
-                        * 1_000_000
-                        / RuntimeKeys.keyBudget(
-                                parts.config(), Runtime.getRuntime().maxMemory()));
+                keys.bytes() * 1_000_000 / parts.counters().keyBudget().maxBytes());
         values.put("muster_idempotency_evicted_total" + label, keys.evicted());
         values.put("muster_sessions_active" + label, (long) localGroup.state().sessions());
         values.put(

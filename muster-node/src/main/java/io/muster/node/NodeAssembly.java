@@ -8,6 +8,7 @@ import io.muster.apply.TypedStateMachine;
 import io.muster.codes.ConfigCodes;
 import io.muster.codes.NodeCodes;
 import io.muster.config.ClusterKeys;
+import io.muster.config.HeapBudget;
 import io.muster.node.bootstrap.AutoRepair;
 import io.muster.node.bootstrap.BootstrapHandshake;
 import io.muster.node.bootstrap.ClusterFormation;
@@ -111,7 +112,7 @@ public final class NodeAssembly {
             Storage storageProvider,
             PeerExtensions peers) {
         this.config = config;
-        this.metrics = new NodeMetrics(config);
+        this.metrics = new NodeMetrics(config, new HeapBudget(config, handlers.keySet()));
         this.handlers = new LinkedHashMap<>(handlers);
         this.catalog = kinds.isEmpty() ? null : new GroupCatalog();
         if (catalog != null) {
@@ -337,6 +338,7 @@ public final class NodeAssembly {
             PeerAdmission peerAdmission =
                     new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
             peerAdmission.peerRegistry().serveRecords(requests);
+            peerAdmission.peerRegistry().share(metrics.telemetry().heapBudget());
             host.use(peerAdmission.clockGuard().clock());
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));

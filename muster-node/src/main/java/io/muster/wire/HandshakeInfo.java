@@ -29,6 +29,8 @@ import java.util.Set;
  * @param requests whether it accepts {@link DirectCall.Request}
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  * @param level the level of the entries that it can apply in any group; 0 if not reported
+ * @param heapUnit the unit of its shares of the heap, in bytes; 0 if it stores no state or does not report it
+ * @param budgeted whether it refuses work beyond those shares
  */
 public record HandshakeInfo(
         long directoryId,
@@ -47,7 +49,9 @@ public record HandshakeInfo(
         Set<Integer> commands,
         boolean requests,
         long clockMillis,
-        int level) {
+        int level,
+        long heapUnit,
+        boolean budgeted) {
     /** The level from which a node applies a write that lets the table of idempotency keys grow beyond its weight. */
     public static final int LEVEL_MANY_KEYS = 1;
 
@@ -195,5 +199,46 @@ public record HandshakeInfo(
         if (commands.size() > COMMANDS_MAX) {
             throw new IllegalArgumentException("handshake with " + commands.size() + " commands");
         }
+    }
+
+    /** Creates a handshake that reports no heap. */
+    public HandshakeInfo(
+            long directoryId,
+            long starts,
+            String address,
+            int leaderRank,
+            Admission requestedAdmission,
+            long membershipVersion,
+            boolean knowsPeer,
+            List<String> members,
+            int voters,
+            boolean witness,
+            long peerDirectoryId,
+            List<String> labels,
+            List<Long> incarnations,
+            Set<Integer> commands,
+            boolean requests,
+            long clockMillis,
+            int level) {
+        this(
+                directoryId,
+                starts,
+                address,
+                leaderRank,
+                requestedAdmission,
+                membershipVersion,
+                knowsPeer,
+                members,
+                voters,
+                witness,
+                peerDirectoryId,
+                labels,
+                incarnations,
+                commands,
+                requests,
+                clockMillis,
+                level,
+                0,
+                false);
     }
 }

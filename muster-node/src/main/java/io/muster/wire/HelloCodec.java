@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
- *                                requests, clock, level}
+ *                                requests, clock, level, heap, budgeted}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -90,6 +90,8 @@ public final class HelloCodec {
                 + (info.requests() ? 1 : 0)
                 + (info.clockMillis() > 0 ? 1 : 0)
                 + (info.level() != 0 ? 1 : 0)
+                + (info.heapUnit() != 0 ? 1 : 0)
+                + (info.budgeted() ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
@@ -140,6 +142,12 @@ public final class HelloCodec {
         }
         if (info.level() != 0) {
             put(packer, "level", info.level());
+        }
+        if (info.heapUnit() != 0) {
+            put(packer, "heap", info.heapUnit());
+        }
+        if (info.budgeted()) {
+            put(packer, "budgeted", 1);
         }
     }
 
@@ -213,6 +221,8 @@ public final class HelloCodec {
                         "yours",
                         "requests",
                         "clock",
+                        "heap",
+                        "budgeted",
                         "level" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
@@ -289,7 +299,9 @@ public final class HelloCodec {
                 (Set<Integer>) fields.getOrDefault("commands", Set.of()),
                 (long) fields.getOrDefault("requests", 0L) != 0,
                 (long) fields.getOrDefault("clock", 0L),
-                Math.clamp((long) fields.getOrDefault("level", 0L), 0, Integer.MAX_VALUE));
+                Math.clamp((long) fields.getOrDefault("level", 0L), 0, Integer.MAX_VALUE),
+                Math.max(0, (long) fields.getOrDefault("heap", 0L)),
+                (long) fields.getOrDefault("budgeted", 0L) != 0);
     }
 
     private static Object needed(Map<String, Object> fields, String key) {

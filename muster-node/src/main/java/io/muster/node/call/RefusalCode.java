@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +62,9 @@ public enum RefusalCode {
 
     /** The prefix for a full backlog of work. It shares {@link #KEYS_FULL}, which older nodes do not retry either. */
     public static final String BACKLOG_PHRASE = "the backlog of the work that writes have started";
+
+    /** The end of the message of an {@link OverloadedException}, which carries its time to wait. */
+    private static final Pattern WAIT = Pattern.compile(" is full, retry in (\\d{1,15}) ms");
 
     private final int number;
     private final String start;
@@ -156,7 +161,8 @@ public enum RefusalCode {
         }
         return switch (this) {
             case VOIDED, REPEATED -> new VoidedWriteException(start, detail.strip(), id);
-            case OVERLOADED, KEYS_FULL -> new OverloadedException(quoted, RefusalMapper.SOON, id);
+            case OVERLOADED -> new OverloadedException(quoted, RefusalMapper.SOON, id);
+            case KEYS_FULL -> new OverloadedException(quoted, waitIn(message), id);
             case NOT_ENCODABLE ->
                 new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, quoted, id);
             case TOO_LARGE -> new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, quoted, id);
@@ -176,5 +182,10 @@ public enum RefusalCode {
         String message = refusal.getMessage();
         int end = message.lastIndexOf(" [command ");
         return of(refusal).exception(source, end < 0 ? message : message.substring(0, end), id, election);
+    }
+
+    private static Duration waitIn(String message) {
+        Matcher wait = WAIT.matcher(message);
+        return wait.find() ? Duration.ofMillis(Long.parseLong(wait.group(1))) : RefusalMapper.SOON;
     }
 }

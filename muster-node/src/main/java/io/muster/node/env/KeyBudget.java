@@ -1,7 +1,9 @@
 package io.muster.node.env;
 
 import io.muster.apply.IdempotencyKeys;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** The limit on the heap that the idempotency keys of all groups of a node may use. This class is thread-safe. */
@@ -14,12 +16,22 @@ public final class KeyBudget {
      */
     private static final int UNPACKED_OVERHEAD = 180;
 
+    private static final long SECOND = 1000;
+    private static final long WAIT_MAX = Duration.ofDays(3650).toMillis();
+
+    /** How long a forecast is reused. Its search inflates pages on the event loop. */
+    private static final long FORECAST_MILLIS = 10_000;
+
     private final long maxBytes;
+    private final LongSupplier share;
     private final long unpackedMax;
     private volatile Supplier<List<IdempotencyKeys>> tables = List::of;
     private long checkedAt;
     private boolean reached;
     private boolean exhausted;
+    private long reserve;
+    private long forecastAt;
+    private long roomAt;
 
     /**
      * Creates a budget.
@@ -28,6 +40,12 @@ public final class KeyBudget {
      *     this. Large results that fitted in the versions without a budget are thus not refused
      */
     public KeyBudget(long maxBytes, long unpackedMax) {
+        this(maxBytes, unpackedMax, () -> Long.MAX_VALUE);
+    }
+
+    /** Creates a budget that also ends at a share of the heap, whatever the size of the results. */
+    KeyBudget(long maxBytes, long unpackedMax, LongSupplier share) {
+        this.share = share;
         this.maxBytes = maxBytes;
         this.unpackedMax = unpackedMax;
     }
@@ -38,7 +56,7 @@ public final class KeyBudget {
     }
 
     public long maxBytes() {
-        return maxBytes;
+        return Math.min(maxBytes, share.getAsLong());
     }
 
     /** Returns the bytes of heap used by the keys that have not expired at the time {@code now}. */
@@ -54,12 +72,11 @@ public final class KeyBudget {
             long atMost = tables.get().stream()
                     .mapToLong(table -> table.usage().bytes())
                     .sum();
-            long bytes = atMost < maxBytes ? atMost : bytesAt(now);
-            long keys = tables.get().stream()
-                    .mapToLong(table -> table.usage().keys())
-                    .sum();
-            reached = bytes >= maxBytes;
-            exhausted = reached && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax;
+            long bytes = atMost < maxBytes() ? atMost : bytesAt(now);
+
+            reached = bytes >= maxBytes();
+            exhausted = exhausts(bytes);
+            reserve = maxBytes() / 4 / Math.max(1, tables.get().size());
         }
         return exhausted;
     }
@@ -67,5 +84,42 @@ public final class KeyBudget {
     /** Like {@link #isExhausted}, but ignores the allowance that {@code unpackedMax} makes for large results. */
     public boolean isReached(long now) {
         return isExhausted(now) || reached;
+    }
+
+    private boolean exhausts(long bytes) {
+        long keys =
+                tables.get().stream().mapToLong(table -> table.usage().keys()).sum();
+        return bytes >= share.getAsLong() || (bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax);
+    }
+
+    /**
+     * Returns whether a group may add a key to an exhausted budget. Each has a small reserve, so that the keys of
+     * another cannot shut it out. Only the event loop calls this.
+     */
+    public boolean isInReserve(IdempotencyKeys table, long now) {
+        return isExhausted(now) && table.bytesAt(now) < reserve;
+    }
+
+    /** Returns the time until enough keys have expired, to within a second. Only the event loop calls this. */
+    public Duration untilRoom(long now) {
+        if (roomAt <= now || Math.abs(now - forecastAt) >= FORECAST_MILLIS) {
+            long first = Math.clamp(
+                    tables.get().stream()
+                            .mapToLong(table -> table.usage().firstExpiry())
+                            .min()
+                            .orElse(now),
+                    now,
+                    now + WAIT_MAX);
+            long wait = SECOND;
+            while (wait < WAIT_MAX && exhausts(bytesAt(first + wait))) {
+                wait *= 2;
+            }
+            for (long step = wait / 4; step >= SECOND; step /= 2) {
+                wait -= exhausts(bytesAt(first + wait - step)) ? 0 : step;
+            }
+            forecastAt = now;
+            roomAt = first + wait;
+        }
+        return Duration.ofMillis(roomAt - now + REUSE_MILLIS);
     }
 }

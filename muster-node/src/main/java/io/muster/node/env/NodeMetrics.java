@@ -3,6 +3,7 @@ package io.muster.node.env;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.Outcome;
+import io.muster.config.HeapBudget;
 import io.muster.config.RuntimeKeys;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -44,8 +45,11 @@ public final class NodeMetrics {
         this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0));
     }
 
-    public NodeMetrics(MusterConfig config) {
-        this(new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)), keyBudget(config));
+    public NodeMetrics(MusterConfig config, HeapBudget heap) {
+        this(
+                new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)),
+                keyBudget(config, heap));
+        telemetry.share(heap);
     }
 
     private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget) {
@@ -56,10 +60,13 @@ public final class NodeMetrics {
         }
     }
 
-    private static KeyBudget keyBudget(MusterConfig config) {
-        long heap = Runtime.getRuntime().maxMemory();
+    private static KeyBudget keyBudget(MusterConfig config, HeapBudget shares) {
+        long heap = shares.heap();
         boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
-        return new KeyBudget(RuntimeKeys.keyBudget(config, heap), set ? 0 : heap / 4 * 3);
+        return new KeyBudget(
+                RuntimeKeys.keyBudget(config, heap),
+                set ? 0 : heap / 4 * 3,
+                () -> set || !shares.isEnforced() ? Long.MAX_VALUE : shares.bytes(HeapBudget.Share.KEYS));
     }
 
     /** Returns the node's heap budget for idempotency keys. */

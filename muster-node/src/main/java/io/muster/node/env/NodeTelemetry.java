@@ -3,8 +3,10 @@ package io.muster.node.env;
 import io.muster.CommandId;
 import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
+import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
+import io.muster.config.HeapBudget;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.Telemetry;
@@ -20,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -32,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
-public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource {
-    private volatile KeySizes keySizes = group -> 0;
+public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource, HeapBudget.Source {
+    private volatile Function<String, Optional<IdempotencyKeys>> keys = group -> Optional.empty();
+    private volatile @Nullable HeapBudget heap;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
     private static final int ADDED_MAX = 10_000;
@@ -331,12 +335,26 @@ public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource {
     }
 
     /** Sets the source of {@link #keyBytes}, once the groups exist. */
-    public void measureKeys(KeySizes source) {
-        keySizes = source;
+    public void measureKeys(Function<String, Optional<IdempotencyKeys>> source) {
+        keys = source;
     }
 
     @Override
     public long keyBytes(String group) {
-        return keySizes.keyBytes(group);
+        return keys.apply(group).map(table -> table.usage().bytes()).orElse(0L);
+    }
+
+    @Override
+    public boolean holdsKey(String group, String key) {
+        return keys.apply(group).filter(table -> table.contains(key)).isPresent();
+    }
+
+    void share(HeapBudget budget) {
+        heap = budget;
+    }
+
+    @Override
+    public HeapBudget heapBudget() {
+        return Objects.requireNonNull(heap);
     }
 }

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param readmissionVersion the sum of the configuration indexes at the last readmission, or 0; stored because after a
  *     restart the log may not show them as committed
  * @param incarnations the ids of the latest incarnations, newest first
+ * @param budgeted whether this directory began empty under a version with a heap budget, as did those of all the
+ *     members that it has met
  */
 public record NodeMetadata(
         long directoryId,
@@ -36,7 +38,8 @@ public record NodeMetadata(
         boolean witness,
         boolean fullyJoined,
         long readmissionVersion,
-        List<Long> incarnations) {
+        List<Long> incarnations,
+        boolean budgeted) {
     /**
      * The maximum number of peers whose data directory ids the metadata stores. It exceeds the maximum cluster size.
      */
@@ -115,6 +118,30 @@ public record NodeMetadata(
         this(directoryId, starts, quarantined, joins, peers, false, false, 0, List.of());
     }
 
+    /** Creates the metadata of a directory that began without a heap budget. */
+    public NodeMetadata(
+            long directoryId,
+            long starts,
+            boolean quarantined,
+            boolean joins,
+            Map<Long, PeerIdentity> peers,
+            boolean witness,
+            boolean fullyJoined,
+            long readmissionVersion,
+            List<Long> incarnations) {
+        this(
+                directoryId,
+                starts,
+                quarantined,
+                joins,
+                peers,
+                witness,
+                fullyJoined,
+                readmissionVersion,
+                incarnations,
+                false);
+    }
+
     public static NodeMetadata fresh(long directoryId, boolean joins) {
         return new NodeMetadata(directoryId, 0, false, joins, Map.of());
     }
@@ -128,7 +155,16 @@ public record NodeMetadata(
                 .limit(INCARNATIONS_MAX)
                 .toList();
         return new NodeMetadata(
-                directoryId, starts + 1, quarantined, joins, peers, witness, fullyJoined, readmissionVersion, next);
+                directoryId,
+                starts + 1,
+                quarantined,
+                joins,
+                peers,
+                witness,
+                fullyJoined,
+                readmissionVersion,
+                next,
+                budgeted);
     }
 
     /**
@@ -145,7 +181,8 @@ public record NodeMetadata(
                 witness,
                 false,
                 0,
-                incarnations.stream().limit(1).toList());
+                incarnations.stream().limit(1).toList(),
+                budgeted);
     }
 
     /** Returns the random id that was generated at this node's most recent start, or 0 if no start is recorded. */
@@ -189,7 +226,16 @@ public record NodeMetadata(
      */
     public NodeMetadata afterJoining() {
         return new NodeMetadata(
-                directoryId, starts, quarantined, joins, peers, witness, true, readmissionVersion, incarnations);
+                directoryId,
+                starts,
+                quarantined,
+                joins,
+                peers,
+                witness,
+                true,
+                readmissionVersion,
+                incarnations,
+                budgeted);
     }
 
     /**
@@ -208,7 +254,7 @@ public record NodeMetadata(
      * a new cluster until the leader adds it to the cluster again.
      */
     public NodeMetadata afterDataLoss() {
-        return new NodeMetadata(directoryId, starts, true, true, peers, false, false, 0, incarnations);
+        return new NodeMetadata(directoryId, starts, true, true, peers, false, false, 0, incarnations, budgeted);
     }
 
     /**
@@ -217,7 +263,7 @@ public record NodeMetadata(
      */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(
-                directoryId, starts, true, true, peers, witness, false, readmissionVersion, incarnations);
+                directoryId, starts, true, true, peers, witness, false, readmissionVersion, incarnations, budgeted);
     }
 
     /**
@@ -226,7 +272,8 @@ public record NodeMetadata(
      * configuration entries that list the node again.
      */
     NodeMetadata readmitted(long version) {
-        return new NodeMetadata(directoryId, starts, false, joins, peers, witness, fullyJoined, version, incarnations);
+        return new NodeMetadata(
+                directoryId, starts, false, joins, peers, witness, fullyJoined, version, incarnations, budgeted);
     }
 
     public NodeMetadata ofWitness(boolean asWitness) {
@@ -239,20 +286,53 @@ public record NodeMetadata(
                 asWitness,
                 fullyJoined,
                 readmissionVersion,
-                incarnations);
+                incarnations,
+                budgeted);
     }
 
     public NodeMetadata withPeer(long key, PeerIdentity peer) {
         Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.put(key, peer);
         return new NodeMetadata(
-                directoryId, starts, quarantined, joins, next, witness, fullyJoined, readmissionVersion, incarnations);
+                directoryId,
+                starts,
+                quarantined,
+                joins,
+                next,
+                witness,
+                fullyJoined,
+                readmissionVersion,
+                incarnations,
+                budgeted);
     }
 
     NodeMetadata withoutPeer(long key) {
         Map<Long, PeerIdentity> next = new TreeMap<>(peers);
         next.remove(key);
         return new NodeMetadata(
-                directoryId, starts, quarantined, joins, next, witness, fullyJoined, readmissionVersion, incarnations);
+                directoryId,
+                starts,
+                quarantined,
+                joins,
+                next,
+                witness,
+                fullyJoined,
+                readmissionVersion,
+                incarnations,
+                budgeted);
+    }
+
+    public NodeMetadata withBudget(boolean has) {
+        return new NodeMetadata(
+                directoryId,
+                starts,
+                quarantined,
+                joins,
+                peers,
+                witness,
+                fullyJoined,
+                readmissionVersion,
+                incarnations,
+                has);
     }
 }

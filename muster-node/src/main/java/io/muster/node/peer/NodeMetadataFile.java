@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
  * 8  4 crc32c of 12..8191  24 8 directory id          40 4 flags: 1 quarantined, 2 joins,
- *                                                                        4 witness, 8 fully joined
+ *                                                                        4 witness, 8 fully joined, 16 budgeted
  * 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64
  *                          then count times, as far as there is room: hash of the services u32
  *                          7928 32 times: incarnation u64 of one of the last starts
@@ -43,6 +43,7 @@ public final class NodeMetadataFile {
     private static final int JOINS = 2;
     private static final int WITNESS = 4;
     private static final int FULLY_JOINED = 8;
+    private static final int BUDGETED = 16;
 
     private final @Nullable LogDevice device;
     private long version;
@@ -146,7 +147,8 @@ public final class NodeMetadataFile {
                 (flags & WITNESS) != 0,
                 (flags & FULLY_JOINED) != 0,
                 bytes.getLong(at + READMISSION_VERSION),
-                incarnations);
+                incarnations,
+                (flags & BUDGETED) != 0);
     }
 
     private static ByteBuffer encode(NodeMetadata metadata, long version) {
@@ -158,6 +160,7 @@ public final class NodeMetadataFile {
                 (metadata.quarantined() ? QUARANTINED : 0)
                         | (metadata.joins() ? JOINS : 0)
                         | (metadata.witness() ? WITNESS : 0)
+                        | (metadata.budgeted() ? BUDGETED : 0)
                         | (metadata.fullyJoined() ? FULLY_JOINED : 0));
         slot.putInt(44, metadata.peers().size()).putLong(READMISSION_VERSION, metadata.readmissionVersion());
         slot.position(HEAD);

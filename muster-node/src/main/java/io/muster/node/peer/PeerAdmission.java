@@ -121,7 +121,9 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? Set.of() : peerRegistry.commands(),
                 !isProbeReply,
                 isProbeReply ? 0 : clockGuard.reported(),
-                HandshakeInfo.LEVEL_WORK);
+                HandshakeInfo.LEVEL_WORK,
+                isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
+                peerRegistry.heap().isEnforced());
     }
 
     /**

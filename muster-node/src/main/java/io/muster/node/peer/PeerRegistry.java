@@ -2,6 +2,7 @@ package io.muster.node.peer;
 
 import io.muster.MusterConfig;
 import io.muster.Requests;
+import io.muster.config.HeapBudget;
 import io.muster.inspect.PeerRecord;
 import io.muster.raft.Membership;
 import io.muster.wire.HandshakeInfo;
@@ -54,6 +55,7 @@ public final class PeerRegistry {
     private volatile boolean mixed;
     private boolean anyAhead;
     private long version;
+    private HeapBudget heap;
 
     /**
      * Creates an empty registry of what peers report in their handshakes.
@@ -67,6 +69,7 @@ public final class PeerRegistry {
         this.commands = commands;
         this.serviceCommands = Set.copyOf(serviceCommands);
         this.metadata = metadata;
+        this.heap = new HeapBudget(config, Set.of());
         this.self = NodeKey.of(config.node().id());
         this.labels = new MemberLabels(self, config.node().labels());
     }
@@ -97,6 +100,11 @@ public final class PeerRegistry {
         Peer old = peer(key);
         put(key, new Peer(handshake, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, handshake.labels());
+        if (!handshake.budgeted() && metadata.current().budgeted()) {
+            // This directory is new, but its cluster is not.
+            metadata.change(metadata.current().withBudget(false));
+        }
+        followHeaps(LoggedMembership.NONE);
         // Updates the stored hash of the services, because this node may have been upgraded since it recorded the peer.
         NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
         int services = servicesOf(handshake);
@@ -191,6 +199,7 @@ public final class PeerRegistry {
             });
         }
         joinRequests.tick(now, logs);
+        followHeaps(logs);
     }
 
     /**
@@ -385,5 +394,29 @@ public final class PeerRegistry {
             HandshakeInfo last = of(member.key());
             return member.key() != self && (last == null ? !trustsAbsent : last.level() < level && !last.witness());
         });
+    }
+
+    /** Sets the budget that this node reports, and that follows the peers. Call it before the first handshake. */
+    public void share(HeapBudget budget) {
+        heap = budget;
+        followHeaps(LoggedMembership.NONE);
+    }
+
+    HeapBudget heap() {
+        return heap;
+    }
+
+    /** Tells the budget the smallest heap of a member. All peers count while the members are unknown. */
+    private void followHeaps(LoggedMembership logs) {
+        long smallest = heap.ownUnit();
+        for (Map.Entry<Long, Peer> each : peers.entrySet()) {
+            HandshakeInfo shown = each.getValue().handshake;
+            long unit = shown == null ? 0 : shown.heapUnit();
+            boolean smaller = unit > 0 && (smallest == 0 || unit < smallest);
+            if (smaller && (logs.member(each.getKey()) != null || !logs.knowsAnyGroup())) {
+                smallest = unit;
+            }
+        }
+        heap.follow(smallest, metadata.current().budgeted());
     }
 }

@@ -158,7 +158,8 @@ public final class ForcedRecovery {
             identity.succeed(successor);
             log.write(writes);
             log.force();
-            metadata.write(new NodeMetadata(data, metadata.metadata().starts(), false, false, Map.of()));
+            metadata.write(new NodeMetadata(data, metadata.metadata().starts(), false, false, Map.of())
+                    .withBudget(metadata.metadata().budgeted()));
             identity.succeed(successor.completed());
         }
         NewCluster made =

@@ -84,8 +84,13 @@ public final class KeyAdmission {
             return null;
         }
         return caughtUp.getAsBoolean()
-                ? new OverloadedException(RefusalCode.KEYS_FULL_PHRASE + limit, RETRY_AFTER, id)
+                ? new OverloadedException(RefusalCode.KEYS_FULL_PHRASE + limit, untilRoom(), id)
                 : new NoQuorumException("the new leader has not applied its log yet", RETRY_AFTER, id);
+    }
+
+    private Duration untilRoom() {
+        long now = clock.getAsLong();
+        return budget.isExhausted(now) ? budget.untilRoom(now) : RETRY_AFTER;
     }
 
     /** Returns whether a write has an idempotency key that the group has stored. */
@@ -105,6 +110,9 @@ public final class KeyAdmission {
         if (older != null && (double) usage.weight() * table.get().bytesAt(now) / bytes >= weightMax) {
             return " of this group (it can grow once member '" + older
                     + "' runs this version of Muster: start or upgrade it, or remove it)";
+        }
+        if (budget.isInReserve(table.get(), now)) {
+            return null;
         }
         // With key.max() keys, a group replaces its oldest key, so it needs no more of the budget.
         return usage.keys() < key.max() && !(evicts && heavy) && budget.isExhausted(now)

@@ -11,6 +11,7 @@ import io.muster.NotReadyException;
 import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.codec.TypeCodec;
+import io.muster.config.HeapBudget;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -343,7 +344,7 @@ public final class GroupQueries<S> {
         forgetOld();
         long bytes =
                 kept.values().stream().mapToLong(each -> each.bytes().size()).sum();
-        if (!kept.isEmpty() && bytes + result.size() > KEPT_BYTES_MAX) {
+        if (!kept.isEmpty() && bytes + result.size() > HeapBudget.of(node).buffer(KEPT_BYTES_MAX)) {
             return new Refused("node '" + node.id() + "' is sending too many large results");
         }
         kept.put(++lastKept, new Kept(result, Waits.deadline(host, KEPT)));

@@ -42,7 +42,10 @@ public final class Levels {
      */
     public static final int TIME_OF_DAY = 6;
 
-    /** Shards: starts that writes have requested. A shard reaches this level only with the first such start. */
+    /**
+     * Shards: starts that writes have requested, and a limit that changes under one leader. A shard reaches this level
+     * only with the first such command.
+     */
     public static final int WORK_FROM_WRITES = 7;
 
     private Levels() {}

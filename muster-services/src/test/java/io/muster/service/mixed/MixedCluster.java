@@ -66,7 +66,7 @@ final class MixedCluster implements AutoCloseable {
         SimNodes.Builder builder = SimNodes.builder(seed)
                 .nodes(shape.nodes() + CLIENTS)
                 .founders(shape.founders())
-                .properties(this::keysOf)
+                .properties(id -> keysOf(id, workloads))
                 .groups(id -> prepare(id, config, workloads))
                 .onStart(node -> {
                     on(node.id()).attach(node);
@@ -78,11 +78,14 @@ final class MixedCluster implements AutoCloseable {
         clients().forEach(sim::restart);
     }
 
-    private Map<String, String> keysOf(String id) {
+    private Map<String, String> keysOf(String id, List<Workload> workloads) {
         if (isClient(id)) {
             return Map.of("muster.role", "client");
         }
-        return drained.contains(id) ? Map.of("muster.placement.drain", "true") : Map.of();
+        Map<String, String> keys =
+                new TreeMap<>(drained.contains(id) ? Map.of("muster.placement.drain", "true") : Map.of());
+        workloads.forEach(workload -> keys.putAll(workload.configuration(id)));
+        return keys;
     }
 
     private boolean isClient(String id) {

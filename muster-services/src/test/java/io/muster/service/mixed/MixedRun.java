@@ -102,13 +102,14 @@ final class MixedRun {
     }
 
     private static String command(long seed, List<Workload> workloads) {
-        String test = workloads.getFirst() instanceof ClockWorkload
-                ? "workKeepsItsTimes"
-                : workloads.getFirst() instanceof EvictionWorkload
-                        ? "fullShardsEvict"
-                        : workloads.getFirst() instanceof BlockedWorkload
-                                ? "blockedWorkIsListed"
-                                : "allServicesKeepTheirPromises";
+        String test =
+                switch (workloads.getFirst()) {
+                    case ClockWorkload first -> "workKeepsItsTimes";
+                    case EvictionWorkload first -> "fullShardsEvict";
+                    case BlockedWorkload first -> "blockedWorkIsListed";
+                    case HeapWorkload first -> "differentHeapsStayEqual";
+                    default -> "allServicesKeepTheirPromises";
+                };
         return command(seed).replace("allServicesKeepTheirPromises", test);
     }
 

@@ -111,6 +111,16 @@ class MixedRunTest {
                         .toList());
     }
 
+    @Test
+    @Tag("deep")
+    void differentHeapsStayEqualUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 4))) {
+            MixedRun.run(seed, List.of(new HeapWorkload(tally), new TopicWorkload(tally)), tally);
+        }
+        assertTrue(tally.missing().stream().noneMatch(outcome -> outcome.startsWith("heap")));
+    }
+
     /** It needs a further minute of virtual time, and so has its own seeds. */
     @Test
     @Tag("deep")

@@ -25,6 +25,11 @@ interface Workload {
         return Map.of();
     }
 
+    /** Returns the configuration that this workload needs on one member. */
+    default Map<String, String> configuration(String member) {
+        return Map.of();
+    }
+
     /** Adds or replaces the handlers of groups, before each start of a node. */
     default void declare(String node, Map<String, CommandHandler> groups) {}
 

@@ -1,6 +1,7 @@
 package io.muster.service.collection.internal;
 
 import io.muster.Host;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
@@ -26,6 +27,7 @@ final class ChangeFeed {
     private static final long BYTES_MAX = 16 << 20;
     private static final Duration FORGET_AFTER = Duration.ofSeconds(10);
 
+    private final long bytesMax;
     private final Host host;
     private final DataTable table;
     private final Restrictions restrictions;
@@ -61,6 +63,7 @@ final class ChangeFeed {
     private record Watched(long since, long until) {}
 
     ChangeFeed(ServiceGroup<DataCommand, DataReply> group, DataTable table, Restrictions restrictions) {
+        this.bytesMax = HeapBudget.of(group.node()).buffer(BYTES_MAX);
         this.host = group.host();
         this.table = table;
         this.restrictions = restrictions;
@@ -132,7 +135,7 @@ final class ChangeFeed {
         if (names.containsKey(change.name())) {
             changes.put(++last, change);
             bytes += size(change);
-            while (changes.size() > CHANGES_MAX || (bytes > BYTES_MAX && changes.size() > 1)) {
+            while (changes.size() > CHANGES_MAX || (bytes > bytesMax && changes.size() > 1)) {
                 Map.Entry<Long, DataTable.Changed> oldest = changes.pollFirstEntry();
                 lastDropped = oldest.getKey();
                 bytes -= size(oldest.getValue());

@@ -2,6 +2,7 @@ package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterNode;
+import io.muster.config.HeapBudget;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.IdSequence;
@@ -20,6 +21,7 @@ import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.stalls.Stalls;
@@ -78,7 +80,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     @Override
     public void start(MusterNode node) {
         ServiceGroup<DataCommand, DataReply> group = new ServiceGroup<>(node, DataState.GROUP, handler);
-        long maxBytes = node.config().get(ServiceKeys.COLLECTIONS_MAX_BYTES);
+        SizeLimit limit = new SizeLimit(node, HeapBudget.Share.COLLECTIONS, ServiceKeys.COLLECTIONS_MAX_BYTES, 1);
         if (!group.onClient()) {
             node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
         }
@@ -94,7 +96,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         };
         running = new Running(
                 group,
-                new DataSpace(group, state.table(), maxBytes),
+                new DataSpace(group, state.table(), limit),
                 reads,
                 group.startUpgrade(new DataCommand.Upgrade()),
                 TimerDriver.start(

@@ -7,6 +7,7 @@ import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
+import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.Waits;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class DataSpace {
     private final ServiceGroup<DataCommand, DataReply> group;
     private final DataTable table;
-    private final long maxBytes;
+    private final SizeLimit limit;
     private final ServiceQuery<Boolean, Usage> usage;
 
     /** On a client, the size of all collections that the leader last reported, plus the growth admitted since. */
@@ -25,10 +26,10 @@ final class DataSpace {
 
     record Usage(long bytes, boolean anyExpired) {}
 
-    DataSpace(ServiceGroup<DataCommand, DataReply> group, DataTable table, long maxBytes) {
+    DataSpace(ServiceGroup<DataCommand, DataReply> group, DataTable table, SizeLimit limit) {
         this.group = group;
         this.table = table;
-        this.maxBytes = maxBytes;
+        this.limit = limit;
         this.estimateUntil = group.host().nanoTime();
         this.usage = ServiceQuery.declare(
                 group,
@@ -43,6 +44,7 @@ final class DataSpace {
      * reported for one second, as long as that size leaves enough room.
      */
     boolean fits(long growth) {
+        long maxBytes = limit.refusesAt();
         if (!group.onClient()) {
             return table.bytes() + growth <= maxBytes;
         }
@@ -68,7 +70,8 @@ final class DataSpace {
             usage.get(true);
         }
         if (!fits(growth)) {
-            throw new OverloadedException("muster.collections.max-bytes (" + maxBytes + " bytes)", Driver.IDLE, null);
+            throw new OverloadedException(
+                    "muster.collections.max-bytes (" + limit.refusesAt() + " bytes)", Driver.IDLE, null);
         }
     }
 

@@ -19,6 +19,7 @@ import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Waits;
 import io.muster.service.sharding.internal.PartClient;
 import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.sharding.internal.ShardUsage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -80,9 +81,9 @@ final class StoredClient {
      */
     Inboxes.Receipt store(
             ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key, String suffix, Duration timeout) {
-        admit(shard, enqueue);
-        WriteOptions options = WriteOptions.of(timeout)
-                .withIdempotencyKey(key == null ? null : scoped(enqueue.call().to(), key + suffix));
+        String stored = key == null ? null : scoped(enqueue.call().to(), key + suffix);
+        admit(shard, enqueue, stored);
+        WriteOptions options = WriteOptions.of(timeout).withIdempotencyKey(stored);
         IdempotencyConflictException conflict = null;
         for (InboxCommand.Enqueue form :
                 forms(shard, enqueue.with(enqueue.call().with(enqueue.call().keepReply(), null)))) {
@@ -116,14 +117,13 @@ final class StoredClient {
 
     /** Stores a tell asynchronously. Unlike a call, a tell has only one stored form, because no reply is kept. */
     CompletableFuture<Inboxes.Receipt> submit(ShardId shard, InboxCommand.Enqueue tell, @Nullable String key) {
-        admit(shard, tell);
+        String stored = key == null ? null : scoped(tell.call().to(), key);
+        admit(shard, tell, stored);
         return shards.submit(
                         shard,
                         tell.with(tell.call().with(0, null)),
                         tell.call().context(),
-                        shards.options()
-                                .withIdempotencyKey(
-                                        key == null ? null : scoped(tell.call().to(), key)))
+                        shards.options().withIdempotencyKey(stored))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         // Reports a conflict with the caller's key, because the original names the scoped key, which
                         // the caller does not know.
@@ -134,10 +134,10 @@ final class StoredClient {
                                 : failure));
     }
 
-    private void admit(ShardId shard, InboxCommand.Enqueue enqueue) {
+    private void admit(ShardId shard, InboxCommand.Enqueue enqueue, @Nullable String key) {
         long bytes = (long) Inboxes.MESSAGE_BYTES + enqueue.call().arguments().size();
         try {
-            shards.checkRoom(shard, bytes);
+            shards.checkRoom(shard, bytes, keepsReply(enqueue.call()), key);
         } catch (OverloadedException full) {
             if (enqueue.delay() > 0 || enqueue.notBefore() > 0 || !mayPassLimit(shard, enqueue.call(), bytes)) {
                 throw full;
@@ -145,7 +145,15 @@ final class StoredClient {
         }
     }
 
-    /** Returns whether a full shard still admits a call, because it lets accepted work finish or may free space. */
+    private static boolean keepsReply(InboxCommand.Call call) {
+        return call.keepReply() > Replies.BRIEFLY;
+    }
+
+    /**
+     * Returns whether a full shard still admits a call, because it lets accepted work finish or may free space.
+     *
+     * @throws OverloadedException if the call must wait only for the reserve, which has room sooner than the limit
+     */
     private boolean mayPassLimit(ShardId shard, InboxCommand.Call call, long bytes) {
         boolean reserve = shards.hasReserve(shard, bytes);
         Turn turn = Turn.current();
@@ -160,9 +168,19 @@ final class StoredClient {
         return switch (Objects.requireNonNull(
                 shards.read(shard, Consistency.LINEARIZABLE, InboxQueries.RELIEF, candidate))) {
             case NONE -> false;
-            case UNLIKELY -> reserve;
-            case POSSIBLE -> reserve || call.arguments().size() <= SMALL_ARGUMENTS;
+            case UNLIKELY -> reserve || requireReserve(shard, call, bytes, false);
+            case POSSIBLE ->
+                reserve || requireReserve(shard, call, bytes, call.arguments().size() <= SMALL_ARGUMENTS);
         };
+    }
+
+    /** Returns true or throws. A call that may free space passes, unless it adds to the replies that fill the shard. */
+    private boolean requireReserve(ShardId shard, InboxCommand.Call call, long bytes, boolean mayFree) {
+        ShardUsage usage = shards.usage(shard, Consistency.LOCAL);
+        if (!mayFree || (keepsReply(call) && usage.replies() >= usage.limit() / 4)) {
+            shards.checkRoom(shard, bytes - usage.limit() / 8, keepsReply(call), null);
+        }
+        return true;
     }
 
     /**

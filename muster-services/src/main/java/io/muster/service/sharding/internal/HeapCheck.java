@@ -16,8 +16,12 @@ final class HeapCheck {
 
     /** Returns the warning for a node whose limits exceed its heap. */
     static Optional<String> warning(MusterConfig config, int shards, long heap) {
+        return warning(config, shards, heap, config.get(ServiceKeys.SHARD_MAX_BYTES));
+    }
+
+    /** Like the other {@code warning}, for shards that are full at {@code each} bytes. */
+    static Optional<String> warning(MusterConfig config, int shards, long heap, long each) {
         int held = held(config, shards);
-        long each = config.get(ServiceKeys.SHARD_MAX_BYTES);
         long ofShards = (long) (HEAP_PER_BYTE * held * each);
         long ofKeys = RuntimeKeys.keyBudget(config, heap);
         if (ofShards + ofKeys <= heap) {
@@ -28,6 +32,11 @@ final class HeapCheck {
                 + " full shards (muster.shards, muster.shard.max-bytes=" + each + ") take up to " + (ofShards >> 20)
                 + " MiB, and idempotency keys (muster.idempotency.max-bytes) " + (ofKeys >> 20)
                 + " MiB. Finished work fills the shards over time: raise the heap, or lower muster.shard.max-bytes");
+    }
+
+    /** Returns the heap that this node needs for each byte of the shards' limit. */
+    static double cost(MusterConfig config, int shards) {
+        return HEAP_PER_BYTE * held(config, shards);
     }
 
     /** Returns how many shards this node is expected to hold. With placement, the initial voters share the replicas. */

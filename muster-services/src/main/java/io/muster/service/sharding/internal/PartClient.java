@@ -8,7 +8,6 @@ import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Blocking;
 import io.muster.service.internal.CallContexts;
-import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,11 +67,30 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Throws {@link OverloadedException} if a shard has no room for new work, even after eviction. */
     public void checkRoom(ShardId shard, long bytes) {
+        checkRoom(shard, bytes, false, null);
+    }
+
+    /**
+     * Like the other {@code checkRoom}, for a call that may have an idempotency key.
+     *
+     * @param keepsReply whether its reply stays for the window of the key
+     */
+    public void checkRoom(ShardId shard, long bytes, boolean keepsReply, @Nullable String key) {
         awaitReadable(shard);
         if (!shards.hasRoom(shard, bytes, options().timeout())) {
-            throw new OverloadedException(
-                    shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", Driver.IDLE, null);
+            long limit = shards.limit().isDerived() ? 0 : shards.maxBytes();
+            Duration wait =
+                    shards.full().untilRoom(shard, new FullShards.Need(part.name(), bytes, keepsReply, key, limit));
+            if (wait.isPositive()) {
+                throw new OverloadedException(
+                        shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", wait, null);
+            }
         }
+    }
+
+    /** Returns the time until the failures and receipts of a shard no longer refuse a start of the given size. */
+    public Duration untilBudget(ShardId shard, long bytes) {
+        return shards.full().untilBudget(shard, bytes);
     }
 
     /**

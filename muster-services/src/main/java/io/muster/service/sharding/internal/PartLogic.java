@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.service.internal.Timers;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,4 +47,14 @@ public interface PartLogic<C, R> {
      * @param floor exceeds every number that a counter of this shard can have reached before
      */
     default void recovered(long floor, PartContext<C> context) {}
+
+    /** Returns the bytes of the replies that stay for the window of their idempotency keys. */
+    default long keyedReplyBytes() {
+        return 0;
+    }
+
+    /** Returns the rows that are neither open work nor evictable at the log time {@code now}. */
+    default List<Expiring> expiring(long now, boolean keepsResults) {
+        return List.of();
+    }
 }

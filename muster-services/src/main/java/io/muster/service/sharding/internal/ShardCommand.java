@@ -77,6 +77,10 @@ sealed interface ShardCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record SetKeyWindow(long millis) implements ShardCommand {}
 
+    /** Replaces the size at which the shard evicts, because the smallest heap of a member has changed. */
+    @Added(level = Levels.WORK_FROM_WRITES)
+    record SetLimit(long maxBytes) implements ShardCommand {}
+
     /** Removes idempotency keys that no caller can send again. */
     @Added(level = Levels.EVICTION)
     record ReleaseKeys(List<String> keys) implements ShardCommand {}

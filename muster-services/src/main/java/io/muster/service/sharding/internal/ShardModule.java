@@ -4,6 +4,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceModule;
@@ -98,7 +99,11 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         Shards shards = now.shards();
         MusterNode node = shards.node();
         Map<String, ShardRunner> runners = now.runners();
-        HeapCheck.warning(node.config(), states.size(), Runtime.getRuntime().maxMemory())
+        HeapCheck.warning(
+                        node.config(),
+                        states.size(),
+                        HeapBudget.of(node).heap(),
+                        shards.limit().evictsAt())
                 .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";

@@ -119,6 +119,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             case ShardCommand.RelayPiece piece -> Levels.JOBS_AND_RETRIES;
             case ShardCommand.SetKeyWindow window -> Levels.JOBS_AND_RETRIES;
             case ShardCommand.SetClock set -> Levels.TIME_OF_DAY;
+            case ShardCommand.SetLimit limit -> Levels.WORK_FROM_WRITES;
             case ShardCommand.ReleaseKeys release -> Levels.EVICTION;
             case ShardCommand.Relay relay when relay.afterGap() -> Levels.JOBS_AND_RETRIES;
             default -> 1;
@@ -158,6 +159,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                     case ShardCommand.RelayPiece piece ->
                         outbox.receive(piece, now, letter -> run(letter.part(), letter.body(), entry));
                     case ShardCommand.SetKeyWindow window -> done(() -> keyWindow.set(window.millis()));
+                    case ShardCommand.SetLimit limit -> done(() -> maxBytes.set(limit.maxBytes()));
                     case ShardCommand.ReleaseKeys release ->
                         done(() -> entry.publish(new ReleasedKeys(release.keys())));
                     case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
@@ -213,9 +215,31 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     /** Returns what the shard holds, given the limit and the clock of this node. */
     ShardUsage usage(long limit, long now) {
-        return finished == null || currentLevel() < Levels.EVICTION
+        ShardUsage usage = finished == null || currentLevel() < Levels.EVICTION
                 ? ShardUsage.of(limit, bytes())
                 : finished.usage(limit, bytes(), Math.max(now, lastTime.value()), keepsResults.value() != 0);
+        return usage.withReplies(parts.values().stream()
+                .mapToLong(part -> part.logic.keyedReplyBytes())
+                .sum());
+    }
+
+    List<Expiring> expiring(long now) {
+        return parts.values().stream()
+                .flatMap(part -> part.logic.expiring(now, keepsResults.value() != 0).stream())
+                .toList();
+    }
+
+    long bytesOf(String part) {
+        return mounted(part).declared.bytes();
+    }
+
+    /** Returns the size at which the shard evicts, as a leader has logged it. */
+    long evictsAt() {
+        return maxBytes.value();
+    }
+
+    ShardId id() {
+        return id;
     }
 
     /**

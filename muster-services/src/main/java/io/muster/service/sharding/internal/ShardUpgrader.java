@@ -15,7 +15,10 @@ final class ShardUpgrader {
     ShardUpgrader(Shards shards) {
         this.shards = shards;
         this.levels = new MemberLevels(
-                shards.node(), "shard", ShardState.LEVEL, ServiceCodes.SHARD_LEVEL_HELD + " entities and workflows");
+                shards.node(),
+                "shard",
+                Levels.WORK_FROM_WRITES,
+                ServiceCodes.SHARD_LEVEL_HELD + " entities and workflows");
     }
 
     /**
@@ -40,6 +43,27 @@ final class ShardUpgrader {
                     tenure.id(),
                     new ShardCommand.SetKeyWindow(window),
                     shards.options().withForward(false));
+        }
+        followHeap(tenure.id());
+    }
+
+    /**
+     * Logs a limit that has changed since this leader began. It waits until that makes a difference, because the command
+     * excludes older versions from the shard.
+     */
+    private void followHeap(ShardId id) {
+        long wanted = shards.limit().evictsAt();
+        long logged = shards.local(id, ShardState::evictsAt);
+        long lower = Math.min(wanted, logged);
+        if (wanted != logged
+                && shards.bytes(id) >= lower - lower / 8
+                && allConfirm(Levels.WORK_FROM_WRITES, Duration.ZERO)) {
+            MemberLevels.raise(
+                    id.name(),
+                    () -> shards.call(
+                            id,
+                            new ShardCommand.SetLimit(wanted),
+                            shards.options().withForward(false)));
         }
     }
 

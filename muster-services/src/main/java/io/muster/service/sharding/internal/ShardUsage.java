@@ -1,5 +1,7 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.codec.type.Added;
+import io.muster.service.internal.Levels;
 import java.util.List;
 
 /**
@@ -12,9 +14,17 @@ import java.util.List;
  * @param journals the part of {@code evictable} that can be freed without losing a result
  * @param overflowed whether the shard would be above its limit, had it kept each result for its retention
  * @param holders the types of workflows and jobs that have protected bytes, the largest first
+ * @param replies the part of {@code used} that the replies to entity calls with idempotency keys take
  */
 public record ShardUsage(
-        long limit, long used, long finished, long evictable, long journals, boolean overflowed, List<Holder> holders) {
+        long limit,
+        long used,
+        long finished,
+        long evictable,
+        long journals,
+        boolean overflowed,
+        List<Holder> holders,
+        @Added(level = Levels.WORK_FROM_WRITES) long replies) {
 
     /** The protected bytes of one type of workflow or job. */
     public record Holder(String type, long failures, long receipts) {
@@ -26,7 +36,11 @@ public record ShardUsage(
 
     /** Returns the usage of a shard that has no finished work. */
     public static ShardUsage of(long limit, long used) {
-        return new ShardUsage(limit, used, 0, 0, 0, false, List.of());
+        return new ShardUsage(limit, used, 0, 0, 0, false, List.of(), 0);
+    }
+
+    ShardUsage withReplies(long bytes) {
+        return new ShardUsage(limit, used, finished, evictable, journals, overflowed, holders, bytes);
     }
 
     /** Returns the bytes of the failed executions. */
@@ -63,11 +77,24 @@ public record ShardUsage(
     }
 
     /**
+     * Returns the size that work is checked against if it leaves no keyed reply. Replies stay for a whole window, so they
+     * must not take the last quarter of the room of such work.
+     */
+    long chargedBesideReplies() {
+        return charged() - Math.min(replies, limit / 4) - Math.max(0, replies - limit);
+    }
+
+    /** Returns by how much a start would take more than half of the room that keyed replies must leave. */
+    long crowding(long bytes) {
+        return replies < limit / 4 ? 0 : chargedBesideReplies() + bytes + limit / 8 - limit;
+    }
+
+    /**
      * Returns whether finished work leaves no room for {@code bytes}, even if the shard may exceed its limit by an
      * eighth. That state ends by itself over time.
      */
     public boolean overfilled(long bytes) {
-        return charged() + bytes > limit + limit / 8 && used - finished + bytes <= limit;
+        return chargedBesideReplies() + bytes > limit + limit / 8 && used - finished + bytes <= limit;
     }
 
     /**
@@ -77,8 +104,13 @@ public record ShardUsage(
     public List<Holder> refused(long bytes) {
         long rest = protectedBytes();
         if (rest <= budget() || (!overflowed && used - journals + bytes <= limit)) {
-            return List.of();
+            return crowding(bytes) > 0 ? largest() : List.of();
         }
+        return largest();
+    }
+
+    private List<Holder> largest() {
+        long rest = protectedBytes();
         int count = 0;
         while (rest > limit / 8) {
             rest -= holders.get(count++).bytes();

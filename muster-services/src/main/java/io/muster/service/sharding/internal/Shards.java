@@ -13,10 +13,12 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceState;
+import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.TimerDriver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.Wakeup;
@@ -55,7 +57,8 @@ final class Shards {
     private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
     private final Map<ShardId, Integer> knownLevels = new ConcurrentHashMap<>();
     private final ShardLayout layout;
-    private final long maxBytes;
+    private final SizeLimit sizeLimit;
+    private final FullShards full;
     private final WriteOptions options;
     private final Map<ShardId, Replica> replicas = new HashMap<>();
     private final Set<ShardId> replayed = ConcurrentHashMap.newKeySet();
@@ -82,7 +85,11 @@ final class Shards {
         this.node = node;
         this.layout = layout;
         this.options = WriteOptions.of(node.config().calls().writeTimeout());
-        this.maxBytes = node.config().get(ServiceKeys.SHARD_MAX_BYTES);
+        this.sizeLimit = new SizeLimit(
+                node,
+                HeapBudget.Share.SHARDS,
+                ServiceKeys.SHARD_MAX_BYTES,
+                HeapCheck.cost(node.config(), layout.all().size()));
         this.placed = node.config().get(ClusterKeys.PLACEMENT_ENABLED);
         this.client = node.config().client();
         this.queries = new ShardQueries(node, this);
@@ -92,6 +99,7 @@ final class Shards {
                 .charged());
         queries.serve(charged);
         queries.serve(LEVEL);
+        this.full = new FullShards(this);
     }
 
     boolean stopping() {
@@ -203,6 +211,7 @@ final class Shards {
      * reused only if it leaves room.
      */
     boolean hasRoom(ShardId id, long more, Duration limit) {
+        long maxBytes = maxBytes();
         boolean holds = holds(id);
         // Try the total size first: it is an upper bound of ShardUsage.charged(), and much cheaper to compute.
         if (holds && peek(id, ShardState::bytes, Long.MAX_VALUE) <= maxBytes - Math.max(0, more)) {
@@ -231,7 +240,7 @@ final class Shards {
             return replica.group().group().read(Consistency.LINEARIZABLE, Driver.IDLE, () -> usages.of(replica.state())
                                     .charged())
                             + more
-                    <= maxBytes;
+                    <= maxBytes();
         } catch (MusterException noQuorum) {
             return false;
         }
@@ -253,7 +262,15 @@ final class Shards {
     }
 
     long maxBytes() {
-        return maxBytes;
+        return sizeLimit.refusesAt();
+    }
+
+    SizeLimit limit() {
+        return sizeLimit;
+    }
+
+    FullShards full() {
+        return full;
     }
 
     private Replica replica(ShardId id) {

@@ -50,9 +50,7 @@ record DurableView<T>(Supplier<TopicModule.Running> running, TopicTables tables,
                     values.stream().mapToLong(Bytes::size).sum());
             return -1;
         }
-        return group().call(new TopicCommand.Publish(
-                        name, type.name(), values, running.get().totalMax()))
-                .orThrow();
+        return running.get().space().publish(name, type.name(), values);
     }
 
     @Override

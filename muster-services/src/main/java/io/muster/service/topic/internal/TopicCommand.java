@@ -13,7 +13,11 @@ sealed interface TopicCommand {
     record Publish(String topic, String type, List<Bytes> values, long totalMax) implements TopicCommand {}
 
     /** Appends those events of a source group that the topic does not have yet, as far as there is room. */
-    record Relay(String topic, String type, String source, List<Event> events, long totalMax) implements TopicCommand {}
+    record Relay(String topic, String type, String source, List<Event> events, long totalMax) implements TopicCommand {
+        Relay within(long max) {
+            return new Relay(topic, type, source, events, max);
+        }
+    }
 
     record Retain(String topic, String type, Retention retention) implements TopicCommand {}
 
@@ -42,7 +46,11 @@ sealed interface TopicCommand {
     /** One piece, from byte {@code at}, of an event too large for a command. The last piece appends the event. */
     @Added(level = Levels.LARGE_EVENTS)
     record Piece(String topic, String type, String source, Event part, int at, boolean last, long totalMax)
-            implements TopicCommand {}
+            implements TopicCommand {
+        Piece within(long max) {
+            return new Piece(topic, type, source, part, at, last, max);
+        }
+    }
 
     record Event(EventPosition position, Bytes value) {}
 }

@@ -22,7 +22,7 @@ final class TopicDestination implements Destination {
 
     private final ServiceGroup<TopicCommand, TopicReply> topics;
     private final TopicTables tables;
-    private final long totalMax;
+    private final TopicSpace space;
     private final String group;
     private final Consumer<EventOutbox.Target> typeCheck;
     private final Set<EventOutbox.Target> refused = new HashSet<>();
@@ -30,12 +30,12 @@ final class TopicDestination implements Destination {
     TopicDestination(
             ServiceGroup<TopicCommand, TopicReply> topics,
             TopicTables tables,
-            long totalMax,
+            TopicSpace space,
             String group,
             Consumer<EventOutbox.Target> typeCheck) {
         this.topics = topics;
         this.tables = tables;
-        this.totalMax = totalMax;
+        this.space = space;
         this.group = group;
         this.typeCheck = typeCheck;
     }
@@ -65,7 +65,9 @@ final class TopicDestination implements Destination {
             events = events.subList(0, events.size() / 2);
         }
         TopicCommand.Relay relay = relay(target, events);
-        TopicReply reply = topics.fits(relay) ? topics.call(relay) : sendInPieces(target, events.getFirst());
+        TopicReply reply = topics.fits(relay)
+                ? space.append(target.topic(), relay::within)
+                : sendInPieces(target, events.getFirst());
         if (reply.kind() == TopicReply.Kind.DONE) {
             refused.remove(target);
             return events.size();
@@ -93,7 +95,7 @@ final class TopicDestination implements Destination {
     }
 
     private TopicCommand.Relay relay(EventOutbox.Target target, List<TopicCommand.Event> events) {
-        return new TopicCommand.Relay(target.topic(), target.type(), source(target), events, totalMax);
+        return new TopicCommand.Relay(target.topic(), target.type(), source(target), events, space.ceiling());
     }
 
     private TopicReply sendInPieces(EventOutbox.Target target, TopicCommand.Event event) {
@@ -107,7 +109,7 @@ final class TopicDestination implements Destination {
         }
         TopicReply reply = TopicReply.DONE;
         for (int at = 0; at < size && reply.kind() == TopicReply.Kind.DONE; at += room) {
-            reply = topics.call(piece(target, event, at, Math.min(size, at + room)));
+            reply = space.append(target.topic(), piece(target, event, at, Math.min(size, at + room))::within);
         }
         return reply;
     }
@@ -116,6 +118,6 @@ final class TopicDestination implements Destination {
         byte[] all = event.value().array();
         var part = new TopicCommand.Event(event.position(), Bytes.of(Arrays.copyOfRange(all, from, to)));
         return new TopicCommand.Piece(
-                target.topic(), target.type(), source(target), part, from, to == all.length, totalMax);
+                target.topic(), target.type(), source(target), part, from, to == all.length, space.ceiling());
     }
 }

@@ -9,7 +9,6 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
-import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -46,7 +45,7 @@ public final class TopicModule implements ServiceModule, Topics {
     record Running(
             ServiceGroup<TopicCommand, TopicReply> group,
             TopicQueries queries,
-            long totalMax,
+            TopicSpace space,
             Consumers consumers,
             TransientHub hub) {}
 
@@ -80,12 +79,7 @@ public final class TopicModule implements ServiceModule, Topics {
         if (!group.onClient()) {
             node.telemetry().gauge("muster_topics_bytes", tables::bytes);
         }
-        running = new Running(
-                group,
-                new TopicQueries(group, tables),
-                node.config().get(ServiceKeys.TOPICS_MAX_BYTES),
-                consumers,
-                hub);
+        running = new Running(group, new TopicQueries(group, tables), new TopicSpace(group, tables), consumers, hub);
     }
 
     /** Starts to move the events of a group to their topics. A client leaves that to the members. */
@@ -98,7 +92,7 @@ public final class TopicModule implements ServiceModule, Topics {
     synchronized void relay(Group group, ChangeSource source) {
 
         Destination topics =
-                new TopicDestination(running().group, tables, running().totalMax, group.name(), this::recordTypes);
+                new TopicDestination(running().group, tables, running().space, group.name(), this::recordTypes);
         onStop.add(new EventRelay(running().group.node(), group, source.outbox(), topics, stalls).start());
     }
 
@@ -184,10 +178,7 @@ public final class TopicModule implements ServiceModule, Topics {
      * @return why the topic has no room, which every repetition with this key returns too; empty after success
      */
     public Optional<String> publish(StoredPublication message, String idempotencyKey) {
-        Running on = running();
-        TopicReply reply = on.group.call(
-                new TopicCommand.Publish(message.topic(), message.type(), List.of(message.value()), on.totalMax),
-                on.group.options().withIdempotencyKey(idempotencyKey));
+        TopicReply reply = running().space.publishOnce(message, idempotencyKey);
         try {
             reply.orThrow();
             return Optional.empty();

@@ -6,6 +6,7 @@ import io.muster.service.internal.Counter;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.Timers;
+import io.muster.service.sharding.internal.Expiring;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
 import io.muster.service.sharding.internal.PartTables;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated messages and saved states of the entities in one shard. */
@@ -322,6 +324,17 @@ public final class Inboxes implements PartLogic<InboxCommand, Inboxes.Receipt> {
             context.wakeWorker(new Dead(message.id(), message.call().to(), false));
             context.wakeCallers(message.id());
         }
+    }
+
+    @Override
+    public long keyedReplyBytes() {
+        return replies.keyedBytes();
+    }
+
+    @Override
+    public List<Expiring> expiring(long now, boolean keepsResults) {
+        return List.of(
+                replies.expiring(false), replies.expiring(true), new Expiring(states.bytes(), false, Stream::empty));
     }
 
     @Override

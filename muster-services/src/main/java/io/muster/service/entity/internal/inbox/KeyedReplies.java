@@ -8,11 +8,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,5 +164,11 @@ final class KeyedReplies {
         pages.clear();
         firstOfEach.clear();
         size = 0;
+    }
+
+    /** Returns the replies in nearly the order of their expiry: page by page. */
+    Stream<Reply> byExpiry() {
+        return firstOfEach.stream()
+                .flatMap(first -> Objects.requireNonNull(pageOf(first.id())).getValue().rows().values().stream());
     }
 }

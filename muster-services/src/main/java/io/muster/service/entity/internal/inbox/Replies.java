@@ -2,6 +2,7 @@ package io.muster.service.entity.internal.inbox;
 
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Timers;
+import io.muster.service.sharding.internal.Expiring;
 import io.muster.service.sharding.internal.PartTables;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class Replies {
 
     private final ReplyRows rows = new ReplyRows();
     private final Timers<String> sweep;
+    private final PartTables tables;
 
     /** How a call has ended. */
     public enum Kind {
@@ -51,6 +53,7 @@ public final class Replies {
     public record Reply(Kind kind, Bytes body, long until, boolean brief) {}
 
     Replies(PartTables tables) {
+        this.tables = tables;
         tables.add("replies", rows, () -> rows.weight(tables.level()));
         sweep = tables.timers("sweep", String.class);
     }
@@ -98,5 +101,19 @@ public final class Replies {
         if (first != null) {
             sweepAfter(Math.max(notBefore, first.until()));
         }
+    }
+
+    long keyedBytes() {
+        return rows.keyedWeight(tables.level());
+    }
+
+    /** Returns the brief replies or the keyed ones, with the times of the sweeps that remove them. */
+    Expiring expiring(boolean brief) {
+        long next = sweep.due(SWEEP).map(Instant::toEpochMilli).orElse(0L);
+        return new Expiring(
+                brief ? rows.weight(tables.level()) - keyedBytes() : keyedBytes(), false, () -> rows.expiries(
+                                brief, tables.level())
+                        .map(step -> new Expiring.Step(
+                                Math.max(next, Math.ceilDiv(step.time(), SWEEP_GRID) * SWEEP_GRID), step.bytes())));
     }
 }

@@ -7,6 +7,7 @@ import io.muster.service.entity.internal.inbox.Replies.Reply;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.sharding.internal.Expiring;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ final class ReplyRows extends Rows {
     private final KeyedReplies keyed = new KeyedReplies();
     private long digest;
     private long weight;
+    private long keyedBodies;
 
     /**
      * A reply with its digest and weight, so that its removal need not read the old reply, which has left the CPU
@@ -85,6 +88,7 @@ final class ReplyRows extends Rows {
         weight += row.weight;
         if (!row.reply.brief()) {
             keyed.add(row.id, row.reply);
+            keyedBodies += row.reply.body().size();
             return;
         }
         brief.put(row.id, row);
@@ -108,6 +112,7 @@ final class ReplyRows extends Rows {
         Reply removed = keyed.remove(id);
         if (removed != null) {
             subtract(row(id, removed));
+            keyedBodies -= removed.body().size();
         }
     }
 
@@ -123,6 +128,21 @@ final class ReplyRows extends Rows {
     private void subtract(Row row) {
         digest -= row.digest;
         weight -= row.weight;
+    }
+
+    private static int overhead(boolean isBrief, int level) {
+        return isBrief || level < Levels.KEPT_FAILURES ? ROW_BYTES : PACKED_ROW_BYTES;
+    }
+
+    long keyedWeight(int level) {
+        return keyedBodies + (long) overhead(false, level) * keyed.size();
+    }
+
+    /** Lists when the brief replies (if {@code isBrief}) or the keyed ones expire. */
+    Stream<Expiring.Step> expiries(boolean isBrief, int level) {
+        Stream<Reply> all = isBrief ? briefOrder.stream().map(Row::reply) : keyed.byExpiry();
+        return all.map(reply -> new Expiring.Step(
+                reply.until(), (long) overhead(isBrief, level) + reply.body().size()));
     }
 
     long weight(int level) {
@@ -162,6 +182,7 @@ final class ReplyRows extends Rows {
         brief.clear();
         briefOrder.clear();
         keyed.clear();
+        keyedBodies = 0;
 
         digest = 0;
         weight = 0;

@@ -28,6 +28,8 @@ public final class SavedStates {
      */
     private final Table<Method, Long> barred;
 
+    private long bytes;
+
     /** A method of an entity type. */
     record Method(String type, String name) {}
 
@@ -35,9 +37,17 @@ public final class SavedStates {
     public record Size(Address of, int bytes) {}
 
     SavedStates(PartTables tables) {
-        states = tables.table(
-                "states", Address.class, Bytes.class, (address, state) -> 100 + address.weight() + state.size());
+        states = tables.table("states", Address.class, Bytes.class, SavedStates::weight);
+        states.index((address, before, after) -> bytes += weight(address, after) - weight(address, before));
         barred = tables.table("barred", Method.class, Long.class, (method, until) -> 0);
+    }
+
+    private static long weight(Address address, @Nullable Bytes state) {
+        return state == null ? 0 : 100L + address.weight() + state.size();
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     /** Returns the saved state of an entity, or empty bytes if it has none. */

@@ -31,7 +31,7 @@ public record JournalRoom(PartClient<JournalState, JournalCommand, JournalReply>
     void forStart(ShardId shard, Set<String> types, long bytes) {
         Optional<String> exhausted = exhaustedBudget(shard, types, bytes);
         if (exhausted.isPresent()) {
-            throw new OverloadedException(exhausted.get(), Driver.IDLE, null);
+            throw new OverloadedException(exhausted.get(), client.untilBudget(shard, bytes), null);
         }
         require(shard, bytes);
     }

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -311,6 +313,19 @@ public final class ClosedRuns extends Rows {
             least = first != null && (least == null || order.compare(first, least) < 0) ? first : least;
         }
         return least;
+    }
+
+    /** Lists the entries of the wanted lanes in the order of their expiry, and reads only as far as it is asked. */
+    Stream<ClosedEntry> byExpiry(Predicate<ClosedEntry.Lane> wanted) {
+        return Stream.iterate(
+                        Optional.ofNullable(first(wanted, ClosedEntry.BY_EXPIRY)),
+                        Optional::isPresent,
+                        last -> lanes.entrySet().stream()
+                                .filter(lane -> wanted.test(lane.getKey()))
+                                .flatMap(lane ->
+                                        Stream.ofNullable(lane.getValue().higher(last.orElseThrow())))
+                                .min(ClosedEntry.BY_EXPIRY))
+                .map(Optional::orElseThrow);
     }
 
     @Nullable

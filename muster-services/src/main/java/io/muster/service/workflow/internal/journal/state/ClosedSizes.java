@@ -1,9 +1,11 @@
 package io.muster.service.workflow.internal.journal.state;
 
+import io.muster.service.sharding.internal.Expiring;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The running sums of the closed executions of one shard. They are derived from the rows. */
 final class ClosedSizes {
@@ -106,5 +108,13 @@ final class ClosedSizes {
         Map<String, Long> byType = new HashMap<>();
         failures.forEach((type, sum) -> byType.put(type, sum.index + (long) (sum.body * counted)));
         return byType;
+    }
+
+    /** Lists when the young results become evictable. */
+    Stream<Expiring.Step> aging(long now, boolean bodiesCount) {
+        return young.tailMap((now - Eviction.RESULT_MILLIS) / 1000).entrySet().stream()
+                .map(second -> new Expiring.Step(
+                        1000 * (second.getKey() + 1) + Eviction.RESULT_MILLIS,
+                        second.getValue().weight(bodiesCount ? 0 : Long.MAX_VALUE)));
     }
 }

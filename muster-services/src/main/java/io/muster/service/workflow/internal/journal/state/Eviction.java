@@ -1,6 +1,7 @@
 package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.service.internal.Levels;
+import io.muster.service.sharding.internal.Expiring;
 import io.muster.service.sharding.internal.FinishedWork;
 import io.muster.service.sharding.internal.ShardUsage;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Decides what a shard keeps of its closed executions. A full shard first drops journals, then evicts the executions
@@ -54,7 +56,27 @@ final class Eviction implements FinishedWork {
                 keepsResults ? journals : closed.sizes.evictable(allowance, now),
                 journals,
                 tables.receipts.size() > 0 || tables.evictedUntil.value() > now,
-                holders);
+                holders,
+                0);
+    }
+
+    /** Returns the receipts, the failures, and the results that may not be evicted yet. */
+    List<Expiring> expiring(long now, boolean keepsResults) {
+        ShardUsage usage = usage(0, 0, now, keepsResults);
+        return List.of(
+                new Expiring(usage.receipts(), true, tables.receipts::expiries),
+                new Expiring(usage.failures(), true, () -> expiries(true)),
+                new Expiring(
+                        usage.finished() - usage.evictable() - usage.protectedBytes(),
+                        false,
+                        () -> keepsResults ? expiries(false) : closed.sizes.aging(now, closed.bodiesCount())));
+    }
+
+    private Stream<Expiring.Step> expiries(boolean failures) {
+        return closed.byExpiry(lane -> (lane.rank() == Terms.Rank.FAILURE) == failures)
+                .map(entry -> new Expiring.Step(
+                        entry.expires(),
+                        entry.indexBytes() + (!closed.bodiesCount() ? 0 : failures ? entry.size() : entry.slimSize())));
     }
 
     @Override

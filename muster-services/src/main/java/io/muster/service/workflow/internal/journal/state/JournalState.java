@@ -8,6 +8,7 @@ import io.muster.service.internal.Timers;
 import io.muster.service.internal.stalls.Outcomes;
 import io.muster.service.queue.internal.Grant;
 import io.muster.service.queue.internal.TicketTable;
+import io.muster.service.sharding.internal.Expiring;
 import io.muster.service.sharding.internal.FinishedWork;
 import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.PartLogic;
@@ -73,6 +74,11 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
     @Override
     public FinishedWork finished() {
         return eviction;
+    }
+
+    @Override
+    public List<Expiring> expiring(long now, boolean keepsResults) {
+        return eviction.expiring(now, keepsResults);
     }
 
     @Override

@@ -6,18 +6,23 @@ import io.muster.codec.msgpack.Unpacker;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.sharding.internal.Expiring;
 import io.muster.service.workflow.WorkflowState;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +157,24 @@ final class Receipts extends Rows {
             next = Math.min(next, 1000 * expirySecond(heap.row(0)));
         }
         return next;
+    }
+
+    /** Lists when the receipts expire. It walks the heaps from their roots, only as far as it is asked. */
+    Stream<Expiring.Step> expiries() {
+        record Place(ReceiptHeap heap, int at) {
+            long time() {
+                return 1000 * expirySecond(heap.row(at));
+            }
+        }
+        PriorityQueue<Place> next = new PriorityQueue<>(Comparator.comparingLong(Place::time));
+        byType.values().forEach(heap -> next.add(new Place(heap, 0)));
+        return IntStream.range(0, size).mapToObj(count -> {
+            Place first = next.remove();
+            for (int child = 2 * first.at + 1; child < Math.min(first.heap.size(), 2 * first.at + 3); child++) {
+                next.add(new Place(first.heap, child));
+            }
+            return new Expiring.Step(first.time(), BYTES);
+        });
     }
 
     /** Removes at most {@code max} receipts whose window has ended. */

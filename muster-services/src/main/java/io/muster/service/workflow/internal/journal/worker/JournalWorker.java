@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.worker;
 
 import io.muster.CommandRejectedException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
@@ -65,7 +66,7 @@ public final class JournalWorker implements PartWorker {
      */
     private final Map<Long, Integer> blocked = new HashMap<>();
 
-    private final ResidentRuns residents = new ResidentRuns();
+    private final ResidentRuns residents;
     private final UnrunnableRuns unrunnable;
     private final LossLog losses;
     private final Outcomes outcomes;
@@ -81,6 +82,7 @@ public final class JournalWorker implements PartWorker {
             Outcomes outcomes) {
         this.outcomes = outcomes;
         this.engine = engine;
+        this.residents = new ResidentRuns(HeapBudget.of(leader.node()));
         this.store = store;
         this.leader = leader;
         this.unrunnable = new UnrunnableRuns(

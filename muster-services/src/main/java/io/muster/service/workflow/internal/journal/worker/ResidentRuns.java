@@ -1,5 +1,6 @@
 package io.muster.service.workflow.internal.journal.worker;
 
+import io.muster.config.HeapBudget;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
@@ -17,9 +18,18 @@ public final class ResidentRuns {
     static final long THREAD_BYTES = 128L << 10;
 
     private final Map<Long, Resident> residents = new TreeMap<>();
+    private final long bytesMax;
     private long bytes;
 
     private record Resident(long serial, int steps, long bytes) {}
+
+    ResidentRuns() {
+        this.bytesMax = BYTES_MAX;
+    }
+
+    ResidentRuns(HeapBudget heap) {
+        this.bytesMax = heap.buffer(BYTES_MAX);
+    }
 
     /**
      * Returns whether a run may keep its thread. It may displace runs with fewer steps, which give up their threads
@@ -28,12 +38,12 @@ public final class ResidentRuns {
     synchronized boolean keep(long serial, int steps, long journalBytes) {
         release(serial);
         Resident run = new Resident(serial, steps, THREAD_BYTES + journalBytes);
-        if (steps < STEPS_MIN || run.bytes() > BYTES_MAX) {
+        if (steps < STEPS_MIN || run.bytes() > bytesMax) {
             return false;
         }
         residents.put(serial, run);
         bytes += run.bytes();
-        while (bytes > BYTES_MAX) {
+        while (bytes > bytesMax) {
             release(Collections.min(residents.values(), Comparator.comparingInt(Resident::steps))
                     .serial());
         }
