@@ -116,7 +116,13 @@ class MixedRunTest {
     void differentHeapsStayEqualUnderFaults() {
         Tally tally = new Tally();
         for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 4))) {
-            MixedRun.run(seed, List.of(new HeapWorkload(tally), new TopicWorkload(tally)), tally);
+            MixedRun.run(
+                    seed,
+                    List.of(
+                            new HeapWorkload(tally),
+                            new TopicWorkload(tally),
+                            new CollectionWorkload(Keys.SENT, tally)),
+                    tally);
         }
         assertTrue(tally.missing().stream().noneMatch(outcome -> outcome.startsWith("heap")));
     }

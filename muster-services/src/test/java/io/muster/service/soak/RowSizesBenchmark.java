@@ -35,7 +35,6 @@ class RowSizesBenchmark {
             measure(shop, Shop.Kind.KEYED_WRITE, 200_000);
             measure(shop, Shop.Kind.KEYED_CALL, 20_000);
             measure(shop, Shop.Kind.JOB, 2000);
-            measure(shop, Shop.Kind.FAILURE, 1000);
         }
     }
 

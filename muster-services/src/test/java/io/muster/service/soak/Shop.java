@@ -65,7 +65,7 @@ final class Shop {
         }
     }
 
-    /** The replicated state that a rollout changes. A write returns its serial, the build and as much text as it asks for. */
+    /** The replicated state that a rollout changes. A write returns its serial, the build and some text. */
     static final class Orders implements StateMachine<Orders.Place, String> {
         private long placed;
 

@@ -48,7 +48,7 @@ final class ShardUpgrader {
     }
 
     /**
-     * Logs a limit that has changed since this leader began. It waits until that makes a difference, because the command
+     * Logs a limit that has changed since this leader began. It waits until that matters, because the command
      * excludes older versions from the shard.
      */
     private void followHeap(ShardId id) {

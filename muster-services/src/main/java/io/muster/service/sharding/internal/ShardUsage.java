@@ -77,7 +77,7 @@ public record ShardUsage(
     }
 
     /**
-     * Returns the size that work is checked against if it leaves no keyed reply. Replies stay for a whole window, so they
+     * Returns the size that work is checked against if it leaves no keyed reply. Replies stay for hours, so they
      * must not take the last quarter of the room of such work.
      */
     long chargedBesideReplies() {

@@ -70,7 +70,7 @@ final class TopicSpace {
                 group.options().withIdempotencyKey(key));
     }
 
-    /** Writes a command under the limit that evicts. If that is refused, writes it under any higher one that it may use. */
+    /** Writes a command under the limit that evicts. If that is refused, tries the highest that it may use. */
     TopicReply append(String topic, LongFunction<TopicCommand> command) {
         long low = limit.evictsAt();
         TopicReply reply = group.call(command.apply(low));
