@@ -28,6 +28,9 @@ public final class IdempotencyKeys {
     private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0, true);
     private long weight;
     private long evicted;
+    private long checksum;
+    // Not null while this table holds only the recent keys, for the base of a switch.
+    private @Nullable OmittedKeys omitted;
     private @Nullable MessageDigest sha256;
 
     /**
@@ -43,7 +46,11 @@ public final class IdempotencyKeys {
     public record Usage(int keys, long bytes, long weight, long firstExpiry, long evicted, boolean exact) {}
 
     IdempotencyKeys(ApplyLimits limits) {
-        this.weightMax = limits.keyBytes();
+        this(limits.keyBytes());
+    }
+
+    private IdempotencyKeys(long weightMax) {
+        this.weightMax = weightMax;
     }
 
     /** Returns the size of this table, without waiting. */
@@ -123,11 +130,13 @@ public final class IdempotencyKeys {
     private void add(KeyPages.Row row) {
         rows.add(row);
         weight += weight(row);
+        checksum += row.checksum();
     }
 
     private void remove(String key) {
         KeyPages.Row row = rows.remove(key);
         weight -= row == null ? 0 : weight(row);
+        checksum -= row == null ? 0 : row.checksum();
     }
 
     private void publish() {
@@ -163,11 +172,12 @@ public final class IdempotencyKeys {
     synchronized void extend(long millis) {
         Iterable<byte[]> pages = rows.pages();
         rows = new KeyPages();
+        weight = 0;
+        checksum = 0;
         for (byte[] page : pages) {
-            for (Unpacker in = new Unpacker(page); !in.isAtEnd(); ) {
-                KeyPages.Row row = KeyPages.Row.read(in);
+            for (KeyPages.Row row : KeyPages.rowsOf(page)) {
                 long expiresAt = row.expiresAt() + Math.min(millis, Long.MAX_VALUE - row.expiresAt());
-                rows.add(new KeyPages.Row(row.key(), row.hash(), expiresAt, row.stored()));
+                add(new KeyPages.Row(row.key(), row.hash(), expiresAt, row.stored()));
             }
         }
         publish();
@@ -201,8 +211,66 @@ public final class IdempotencyKeys {
         };
     }
 
-    /** Restores this table, which must be empty, from a snapshot. */
-    synchronized void read(Unpacker in) {
+    /** Returns a table that omits the keys up to a log index. The cost depends only on the number of later keys. */
+    synchronized IdempotencyKeys after(long cut) {
+        KeyPages.Row oldest = rows.first();
+        if (oldest == null || oldest.index() > cut) {
+            return this;
+        }
+        IdempotencyKeys recent = new IdempotencyKeys(weightMax);
+        long last = 0;
+        for (KeyPages.Row row : rows.from(cut)) {
+            if (row.index() <= cut) {
+                last = row.index();
+            } else {
+                recent.add(row);
+            }
+        }
+        recent.omitted = new OmittedKeys(oldest.index(), oldest.expiresAt(), last, checksum - recent.checksum);
+        return recent;
+    }
+
+    /** Returns the keys that this table lacks, or null if it is whole. */
+    @Nullable
+    OmittedKeys omitted() {
+        return omitted;
+    }
+
+    void readOmitted(Unpacker in) {
+        omitted = OmittedKeys.read(in);
+    }
+
+    /** Returns whether this table equals the one from which {@link #after} has made {@code recent}. */
+    boolean isOriginOf(IdempotencyKeys recent) {
+        return checksum == Objects.requireNonNull(recent.omitted).checksum() + recent.checksum;
+    }
+
+    /**
+     * Brings this table, which is that of a snapshot, up to the table from which {@link #after} has made {@code
+     * recent}. The caller checks the outcome with {@link #isOriginOf}, because the snapshot may have been too old.
+     */
+    synchronized void continueWith(IdempotencyKeys recent) {
+        OmittedKeys old = Objects.requireNonNull(recent.omitted);
+        for (KeyPages.Row row = rows.last(); row != null && row.index() > old.last(); row = rows.last()) {
+            remove(row.key());
+        }
+        KeyPages.Row oldest = rows.first();
+        for (; oldest != null && oldest.index() < old.first(); oldest = rows.first()) {
+            remove(oldest.key());
+        }
+        if (oldest != null && oldest.expiresAt() != old.firstExpiry()) {
+            extend(old.firstExpiry() - oldest.expiresAt());
+        }
+        for (KeyPages.Row later : recent.rows.from(0)) {
+            // A key may have expired and have been used again.
+            remove(later.key());
+            add(later);
+        }
+        publish();
+    }
+
+    /** Restores this table, which must be empty, from a snapshot. It omits the keys up to the index {@code cut}. */
+    synchronized void read(Unpacker in, long cut) {
         long count = in.integer();
         long previous = Long.MIN_VALUE;
         for (long i = 0; i < count; i++) {
@@ -211,7 +279,11 @@ public final class IdempotencyKeys {
                 throw new IllegalStateException("an idempotency key occurs twice");
             }
             previous = row.stored().index();
-            add(row);
+            if (row.index() > cut) {
+                add(row);
+            } else {
+                omitted = omitted == null ? OmittedKeys.of(row) : omitted.with(row);
+            }
         }
         publish();
     }

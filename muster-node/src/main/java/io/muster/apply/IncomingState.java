@@ -9,6 +9,7 @@ import io.muster.release.Switch;
 import io.muster.release.SwitchStage;
 import io.muster.release.Trial;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -100,6 +101,40 @@ final class IncomingState {
         loaded = takeover(ledger.stage() == SwitchStage.HAS_BOTH ? firstState : List.of())
                 .load(baseReader(), pending, precopy, purpose);
         precopyFailed |= precopy != null && loaded.tables() == null;
+        ReplicatedState tables = loaded.tables();
+        if (tables != null && missingKeys() != 0) {
+
+            // A replica needs its table unchanged if the switch is aborted.
+            if (!state.releases().runsActiveRelease()) {
+                state.keys.continueWith(tables.keys);
+            }
+            tables.keys = state.keys.isOriginOf(tables.keys) ? state.keys : tables.keys;
+        }
+    }
+
+    /** Returns the least index of a snapshot with the keys that the loaded base lacks, or 0 if it lacks none. */
+    long missingKeys() {
+        ReplicatedState tables = loaded == null ? null : loaded.tables();
+        OmittedKeys omitted = tables == null ? null : tables.keys.omitted();
+        return omitted == null ? 0 : omitted.last();
+    }
+
+    /** See {@link ReleaseTracker#loadKeys}. */
+    void loadKeys(@Nullable InputStream snapshot, boolean acceptsLoss) throws IOException {
+        ReplicatedState tables = loaded == null ? null : loaded.tables();
+        if (tables == null || missingKeys() == 0) {
+            return;
+        }
+
+        boolean standby = !state.releases().runsActiveRelease();
+        if (standby) {
+            state.dropKeys();
+        }
+        IdempotencyKeys stored =
+                (snapshot == null ? state.sibling() : state.tablesOf(new StateFormat.Reader(snapshot), 0)).keys;
+        stored.continueWith(tables.keys);
+        tables.keys = acceptsLoss || stored.isOriginOf(tables.keys) ? stored : tables.keys;
+        state.keys = standby ? stored : state.keys;
     }
 
     /** Loads the base again as it is, which undoes its migrations. */

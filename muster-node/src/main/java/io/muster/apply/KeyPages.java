@@ -2,7 +2,10 @@ package io.muster.apply;
 
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,15 @@ final class KeyPages {
             out.binary(hash);
             out.integer(expiresAt);
             stored.write(out);
+        }
+
+        long index() {
+            return stored.index();
+        }
+
+        /** Returns a hash of this row. The index stands for the key and the command. */
+        long checksum() {
+            return Fingerprint.then(Fingerprint.then(Fingerprint.of(stored.result()), index()), expiresAt);
         }
     }
 
@@ -76,6 +88,35 @@ final class KeyPages {
             first = Row.read(new Unpacker(pages.get(pages.first())));
         }
         return first;
+    }
+
+    /** Returns the rows from the last page that begins at or before a log index, or else all rows. */
+    Iterable<Row> from(long index) {
+        long start = pages.end();
+        while (start > pages.first()) {
+            byte[] page = pages.get(--start);
+            if (page.length > 0 && Row.read(new Unpacker(page)).index() <= index) {
+                break;
+            }
+        }
+        long firstPage = start;
+        return () -> LongStream.range(firstPage, pages.end())
+                .mapToObj(pages::get)
+                .flatMap(page -> rowsOf(page).stream())
+                .iterator();
+    }
+
+    @Nullable
+    Row last() {
+        return size == 0 ? null : rowsOf(pages.get(pages.end() - 1)).getLast();
+    }
+
+    static List<Row> rowsOf(byte[] page) {
+        List<Row> rows = new ArrayList<>();
+        for (Unpacker in = new Unpacker(page); !in.isAtEnd(); ) {
+            rows.add(Row.read(in));
+        }
+        return rows;
     }
 
     /** Estimates the heap of the oldest pages whose rows have all expired. */

@@ -106,10 +106,27 @@ public final class ReleaseTracker {
      */
     public void tryOut(InputStream snapshot) throws IOException {
         if (takeHandler()) {
-            trial = takeover()
-                    .load(new StateFormat.Reader(snapshot), null, null, StateTakeover.Purpose.TRIAL)
-                    .trial();
+            state.dropKeys();
+            StateTakeover.Outcome tried =
+                    takeover().load(new StateFormat.Reader(snapshot), null, null, StateTakeover.Purpose.TRIAL);
+            trial = tried.trial();
+            // The base will omit these keys. Keeping them spares reading them again while writes wait.
+            state.keys = Objects.requireNonNullElse(tried.tables(), state).keys;
         }
+    }
+
+    /** Returns the least index of a snapshot with the keys that the loaded base lacks, or 0 if it lacks none. */
+    public long missingKeys() {
+        return incoming.missingKeys();
+    }
+
+    /**
+     * Completes the loaded base with the old idempotency keys of a snapshot, if they are the omitted ones.
+     *
+     * @param acceptsLoss whether the base counts as complete even if they are not
+     */
+    public void loadKeys(@Nullable InputStream snapshot, boolean acceptsLoss) throws IOException {
+        incoming.loadKeys(snapshot, acceptsLoss);
     }
 
     /**
@@ -300,6 +317,10 @@ public final class ReleaseTracker {
                     "other nodes of this release have loaded the state, but this one could not: "
                             + loaded.trial().failure());
         }
+        if (tables.keys.omitted() != null) {
+            throw new IllegalStateException(
+                    "this node's snapshot lacks idempotency keys of the last switch. Use another node");
+        }
         return tables;
     }
 
@@ -356,6 +377,10 @@ public final class ReleaseTracker {
                     : null;
             if (trial != null && trial.failure() != null) {
                 throw new IllegalStateException(trial.failure());
+            }
+            if (!runsActiveRelease) {
+                state.loadSessions(reader);
+                state.loadKeys(reader, 0);
             }
         } else if (ledger.active() == 0 || runs(ledger.active())) {
             state.loadRest(reader);

@@ -141,8 +141,35 @@ public final class ReplicatedState {
     }
 
     void loadRest(StateFormat.Reader reader) throws IOException {
+        loadSessions(reader);
+        loadKeys(reader, 0);
+        loadHandler(reader);
+    }
+
+    void loadSessions(StateFormat.Reader reader) throws IOException {
         reader.section("sessions", sessions::read);
-        appliedBulk = reader.sectionThenMarker("keys", keys::read, "bulk");
+    }
+
+    void loadKeys(StateFormat.Reader reader, long cut) throws IOException {
+        reader.optionalSection("omitted", keys::readOmitted);
+        appliedBulk = reader.sectionThenMarker("keys", in -> keys.read(in, cut), "bulk");
+    }
+
+    /** Returns a sibling with all of a snapshot except the application's state and the keys up to {@code cut}. */
+    ReplicatedState tablesOf(StateFormat.Reader reader, long cut) throws IOException {
+        ReplicatedState tables = sibling();
+        tables.loadHead(reader);
+        tables.loadSessions(reader);
+        tables.loadKeys(reader, cut);
+        return tables;
+    }
+
+    /** Frees the idempotency keys before others are loaded, so that the heap never holds both tables. */
+    public void dropKeys() {
+        keys = new IdempotencyKeys(limits);
+    }
+
+    void loadHandler(StateFormat.Reader reader) throws IOException {
         // Constructors must get the same values on each replica. A switch has already set a scope of its own.
         ReplayScope outer = ReplayScope.current();
         ReplayScope.swap(outer == null ? migrationContext(applied, 0, 0) : outer);
@@ -224,7 +251,20 @@ public final class ReplicatedState {
      * @throws RuntimeException if the application's state cannot be encoded
      */
     public void save(OutputStream out) throws IOException {
-        writer(handler::save).write(out);
+        saveBase(out, 0);
+    }
+
+    /** Like {@link #save}, but omits the idempotency keys up to the index {@code cut}. */
+    public void saveBase(OutputStream out, long cut) throws IOException {
+        writer(handler::save, keys.after(cut)).write(out);
+    }
+
+    /** Copies a snapshot of any release, and omits the idempotency keys up to the index {@code cut}. */
+    public void copyAsBase(InputStream snapshot, OutputStream out, long cut) throws IOException {
+        StateFormat.Reader reader = new StateFormat.Reader(snapshot);
+        ReplicatedState tables = tablesOf(reader, cut);
+        tables.writer(to -> reader.handler(in -> in.transferTo(to)), tables.keys)
+                .write(out);
     }
 
     /**
@@ -236,10 +276,10 @@ public final class ReplicatedState {
      */
     public @Nullable StateWriter freeze() {
         StateWriter frozen = handler.freeze();
-        return frozen == null ? null : writer(frozen);
+        return frozen == null ? null : writer(frozen, keys);
     }
 
-    private StateWriter writer(StateWriter ofHandler) {
+    private StateWriter writer(StateWriter ofHandler, IdempotencyKeys table) {
         if (halted != null) {
             throw new IllegalStateException("cannot save the state, halted after " + applied + ": " + halted);
         }
@@ -247,7 +287,8 @@ public final class ReplicatedState {
         Consumer<Packer> openVoids = voids.freeze();
         long[] log = {releases.snapshotIndex(applied), logMillis, fingerprint, duplicates};
         Consumer<Packer> frozenSessions = sessions.freeze();
-        Consumer<Packer> frozenKeys = keys.freeze();
+        Consumer<Packer> frozenKeys = table.freeze();
+        OmittedKeys omitted = table.omitted();
         boolean bulk = appliedBulk;
         GroupSecret frozenSecret = secret;
         return to -> {
@@ -266,6 +307,9 @@ public final class ReplicatedState {
                 }
             });
             out.section("sessions", frozenSessions);
+            if (omitted != null) {
+                out.section("omitted", omitted::write);
+            }
             out.section("keys", frozenKeys);
             if (bulk) {
                 out.section("bulk", nothing -> {});

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *  "sessions" 1  int least chosen at, int count, count times:
  *                  int id, int chosen at, int floor, int timeout in ms, int expires at, int results, each:
  *                    int sequence, answer
+ *  "omitted"  1  the {@link OmittedKeys}; only in the base of a switch, whose "keys" are then the later ones
  *  "keys"     1  int count, count times, the oldest first:
  *                  str key, bin hash of the command, int expires at, answer
  *  "bulk"     1  nothing; present once a bulk write was applied

@@ -35,6 +35,17 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
     /** A precopy that was loaded into this node's handler, and the stored values that were lost in loading it. */
     record LoadedPrecopy(Precopy.Loaded loaded, List<String> losses) {}
 
+    /** The size of a part of a state, and the time that loading it took. */
+    private record Cost(long bytes, long nanos) {
+        /**
+         * Returns the time to save, send and load the part. Saving immutable values takes about half as long as
+         * loading.
+         */
+        long ofCopy() {
+            return bytes * NANOS_PER_BYTE + nanos * 3 / 2;
+        }
+    }
+
     /** What a load is for. */
     enum Purpose {
         /** The load only measures what a switch would cost. */
@@ -115,17 +126,24 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         // The scope covers the load too, because the initializer of a new field may draw a value.
         ReplayScope outer = ReplayScope.swap(context);
         try {
+            target.loadSessions(reader);
+            Cost keys = loadKeys(target, reader);
             SortedSet<String> losses = new TreeSet<>(precopy == null ? List.of() : precopy.losses);
             losses.addAll(release.code()
                     .adopt(
                             () -> {
-                                onFirstState(() -> loaded.loadChanges(() -> target.loadRest(reader)));
+                                onFirstState(() -> loaded.loadChanges(() -> target.loadHandler(reader)));
                                 loadNanos[0] = release.nanoTime() - began;
                             },
                             context));
             long nanos = release.nanoTime() - began;
             Trial.Pause pause = purpose == Purpose.TRIAL
-                    ? predict(target, reader.position(), loadNanos[0], nanos - loadNanos[0])
+                    ? predict(
+                            target,
+                            reader.position() - keys.bytes,
+                            loadNanos[0] - keys.nanos,
+                            nanos - loadNanos[0],
+                            keys)
                     : Trial.Pause.UNKNOWN;
             return new Outcome(target, new Trial(index, null, List.copyOf(losses), nanos, pause));
         } catch (IOException | RuntimeException | LinkageError | AssertionError | VirtualMachineError e) {
@@ -133,6 +151,13 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
         } finally {
             ReplayScope.swap(outer);
         }
+    }
+
+    private Cost loadKeys(ReplicatedState target, StateFormat.Reader reader) throws IOException {
+        long began = release.nanoTime();
+        long position = reader.position();
+        target.loadKeys(reader, 0);
+        return new Cost(reader.position() - position, release.nanoTime() - began);
     }
 
     private void onFirstState(ApplicationCode.Load load) throws IOException {
@@ -146,26 +171,29 @@ record StateTakeover(ReplicatedState state, LocalRelease release, List<Payload> 
 
     /**
      * Predicts the pause of a switch. It times what the sending replica would do: save the loaded state, except for the
-     * parts in a precopy.
+     * idempotency keys and the parts in a precopy.
      */
-    private Trial.Pause predict(ReplicatedState loaded, long bytes, long loadNanos, long migrationNanos)
+    private Trial.Pause predict(ReplicatedState loaded, long bytes, long loadNanos, long migrationNanos, Cost keys)
             throws IOException {
         ByteCounter rest = new ByteCounter();
         long saveNanos;
         try (Precopy precopy = release.code().precopy()) {
             long began = release.nanoTime();
             if (precopy == null) {
-                loaded.save(rest);
+                loaded.saveBase(rest, Long.MAX_VALUE);
             } else {
-                precopy.saveChanges(() -> loaded.save(rest));
+                precopy.saveChanges(() -> loaded.saveBase(rest, Long.MAX_VALUE));
             }
             saveNanos = release.nanoTime() - began;
             long precopyBytes = precopy == null ? 0 : Math.max(0, bytes - rest.count);
             long precopyLoadNanos = (long) ((double) loadNanos * precopyBytes / bytes);
             long nanos = saveNanos + rest.count * NANOS_PER_BYTE + loadNanos - precopyLoadNanos + migrationNanos;
-            // Saving immutable values takes about half as long as loading them.
             return new Trial.Pause(
-                    nanos, nanos + precopyBytes * NANOS_PER_BYTE + precopyLoadNanos * 3 / 2, bytes, precopyBytes);
+                    nanos,
+                    nanos + new Cost(precopyBytes, precopyLoadNanos).ofCopy(),
+                    bytes,
+                    precopyBytes,
+                    keys.ofCopy());
         }
     }
 

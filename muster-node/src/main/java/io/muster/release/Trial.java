@@ -28,12 +28,13 @@ public record Trial(long index, @Nullable String failure, List<String> losses, l
      *
      * @param nanos how long writes wait if the precopy has been copied before
      * @param wholeNanos how long they wait if it has not
-     * @param bytes the size of the state
+     * @param bytes the size of the state, without its idempotency keys
      * @param precopyBytes the size of its precopy
+     * @param keyNanos how much longer writes wait if the base has all idempotency keys
      */
-    public record Pause(long nanos, long wholeNanos, long bytes, long precopyBytes) {
+    public record Pause(long nanos, long wholeNanos, long bytes, long precopyBytes, long keyNanos) {
         /** The prediction for a state that was not measured. */
-        public static final Pause UNKNOWN = new Pause(0, 0, 0, 0);
+        public static final Pause UNKNOWN = new Pause(0, 0, 0, 0, 0);
     }
 
     /** Returns this outcome without the losses that some earlier results of {@link #problem} name. */

@@ -64,7 +64,7 @@ public record HandshakeInfo(
     /** The level from which a node loads a snapshot that holds a shared record only once. */
     public static final int LEVEL_SHARED_VALUES = 4;
 
-    /** The level from which a write can start work. */
+    /** The level from which a write can start work, and the base of a switch can omit idempotency keys. */
     public static final int LEVEL_WORK = 5;
 
     /**

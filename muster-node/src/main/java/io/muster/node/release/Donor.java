@@ -40,12 +40,14 @@ final class Donor {
 
     private final ReleasedGroup group;
     private final TailReplay replay;
+    private final KeyCut keys;
     private volatile @Nullable Forced forced;
     private @Nullable ChunkSender sender;
     private @Nullable Frozen frozen;
     private long lastId;
 
-    Donor(ReleasedGroup group, TailReplay replay, long process) {
+    Donor(ReleasedGroup group, TailReplay replay, KeyCut keys, long process) {
+        this.keys = keys;
         this.group = group;
         this.replay = replay;
         this.lastId = process;
@@ -95,7 +97,7 @@ final class Donor {
 
     /** Starts or continues to send the base for a pending switch, unless another donor goes first. */
     void step(ReleaseView view, Switch pending, long stalledNanos, Runnable wake) {
-        if (!continues(pending.seal(), pending.base())) {
+        if (!continues(pending.seal(), pending.base()) && keys.choose(view, pending, wake)) {
             CompletableFuture<List<Payload>> base = choose(view, pending, stalledNanos, wake);
             if (base != null) {
                 begin(pending.seal(), base, wake);
@@ -171,7 +173,14 @@ final class Donor {
             return null;
         }
         if (view.runsActiveRelease()) {
-            return group.state().standing().givesState() ? group.tasks().baseOfState(pending.seal(), precopy) : null;
+            return group.state().standing().givesState()
+                    ? group.tasks().baseOfState(pending.seal(), precopy, keys.cut())
+                    : null;
+        }
+        // A later snapshot may have lost keys by expiry that a base from this one would expect to find there.
+        if (keys.newestSnapshot() > group.snapshotIndex()
+                && stalledNanos < Duration.ofMillis(pending.patienceMillis()).toNanos() / 2) {
+            return null;
         }
         return group.state().standing().givesSnapshot() ? ofStandby(view, pending, wake) : null;
     }
@@ -179,10 +188,10 @@ final class Donor {
     private @Nullable CompletableFuture<List<Payload>> ofStandby(ReleaseView view, Switch pending, Runnable wake) {
         SnapshotMark mark = group.newestSnapshot();
         if (mark != null && view.ledger().acceptsBase(mark.last().index(), group.holders(view))) {
-            return group.tasks().baseOfSnapshot(mark);
+            return group.tasks().baseOfSnapshot(mark, keys.cut());
         }
         boolean replays = pending.target() == group.own() && group.activePeers().isEmpty() && !group.isDisputed();
-        List<Payload> base = replays ? replay.step(view, pending, wake) : null;
+        List<Payload> base = replays ? replay.step(view, pending, keys.cut(), wake) : null;
         return base == null ? null : CompletableFuture.completedFuture(base);
     }
 }

@@ -51,6 +51,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private final ActiveOutline outline;
     private final ReleaseLabels labels;
     private final SnapshotKeeper snapshots;
+    private final KeyCut keys;
+    private final KeyFetch keyFetch;
     private final ReleaseHealth health;
     private final ReleaseLog log;
     private final ReplayConsent consent = new ReplayConsent();
@@ -90,9 +92,12 @@ final class ReleaseAgent implements ReleasedState.Observer {
         this.outline = new ActiveOutline(group, outlines);
         this.labels = new ReleaseLabels(group, outlines);
         TailReplay replay = new TailReplay(group, outline);
-        this.donor = new Donor(group, replay, process);
-        this.firstState = new FirstStateDonor(group, process);
         this.snapshots = new SnapshotKeeper(group);
+        this.keys = new KeyCut(group, snapshots);
+        this.keyFetch = new KeyFetch(group);
+        this.donor = new Donor(group, replay, keys, process);
+        this.firstState = new FirstStateDonor(group, process);
+
         this.health = new ReleaseHealth(group, activation::obstacle, outline, replay, labels);
         this.log = new ReleaseLog(group, health, labels);
         this.repeater = group.host().system().repeater("muster-release-" + group.name());
@@ -119,6 +124,10 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     ReplayConsent consent() {
         return consent;
+    }
+
+    KeyCut keys() {
+        return keys;
     }
 
     Donor donor() {
@@ -198,6 +207,8 @@ final class ReleaseAgent implements ReleasedState.Observer {
         observeReplicas();
         health.update(view, pending == null ? 0 : group.now() - changedAt);
         log.update(view);
+        keys.update(view);
+        keyFetch.step(view, this::wake);
         if (group.state().isReplaying() || view.members().member(group.node().self()) == null) {
             return true;
         }
@@ -218,7 +229,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
         }
         donor.clear();
         firstState.clear();
-        if (!ledger.isEmpty()) {
+        if (!ledger.isEmpty() || snapshots.isWanted()) {
             busy |= snapshots.step(view, health.needsTrial(view), health.trialIndex(view), this::wake);
         }
         if (ledger.active() == 0) {
@@ -226,7 +237,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
             log.onAsks(asks, activation.obstacle());
             if (asks && activation.survey(view)) {
                 health.comparison().step(view);
-                if (health.comparison().hasPassed(view)) {
+                if (health.comparison().hasPassed(view) && areKeysStored(view)) {
                     seal(view);
                 }
             }
@@ -305,11 +316,18 @@ final class ReleaseAgent implements ReleasedState.Observer {
         if (!view.announced() || !health.maySeal(view) || (health.awaitsApproval(view) != null && !areReplicasGone())) {
             return;
         }
+        if (!areReplicasGone() && !areKeysStored(view)) {
+            return;
+        }
         if (!health.prepares(view) || areReplicasGone()) {
             seal(view);
         } else if (!group.activePeers().isEmpty() && hasBackedOff(view.ledger().aborts() + abandoned)) {
             propose(new ReleaseEntry.Prepare(view.ledger().resolved(), group.own(), patience(view)));
         }
+    }
+
+    private boolean areKeysStored(ReleaseView view) {
+        return keys.prepare(view, health.age().recentIndex(), Duration.ofMillis(patience(view)));
     }
 
     private void seal(ReleaseView view) {
@@ -371,6 +389,12 @@ final class ReleaseAgent implements ReleasedState.Observer {
         String problem = misread != null || base == null ? misread : base.problem(defers);
         if (problem != null) {
             abort(pending, problem);
+        } else if (view.missingKeys() != 0) {
+            // Another node may have the keys, so it gets time to open the release.
+            if (keyFetch.hasFailed()
+                    && stalled > Duration.ofMillis(pending.patienceMillis()).toNanos() / 2) {
+                abort(pending, KeyCut.MISMATCH);
+            }
         } else if (base != null && base.losses().isEmpty() && outline.isSettled(view)) {
             propose(new ReleaseEntry.Open(pending.seal()));
         } else if (ledger.active() != 0 && group.desired(view) != pending.target()) {

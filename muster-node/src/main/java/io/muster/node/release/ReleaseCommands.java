@@ -124,7 +124,8 @@ public final class ReleaseCommands {
         Predicate<ReplayFindings> wanted = found -> !dryRun && agent.consent().covers(pending.seal(), found.losses());
         ReleaseTasks.Replayed replayed = result(
                 "the writes were not replayed",
-                group.tasks().replay(tail.input(agent.outline(), view), true, wanted, index -> {}));
+                group.tasks()
+                        .replay(tail.input(agent.outline(), view), agent.keys().cut(), true, wanted, index -> {}));
         List<String> losses = replayed.findings().losses();
         agent.consent().onListed(pending.seal(), losses);
         if (!dryRun) {

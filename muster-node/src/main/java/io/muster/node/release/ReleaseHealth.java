@@ -67,6 +67,10 @@ final class ReleaseHealth {
         }
     }
 
+    TrialAge age() {
+        return age;
+    }
+
     ReplicaCheck comparison() {
         return comparison;
     }
@@ -136,10 +140,9 @@ final class ReleaseHealth {
     /** Returns how long the switch to this node's release is expected to pause writes. */
     Duration pause(ReleaseView view) {
         Trial trial = view.trial();
-        return Duration.ofNanos(
-                trial == null
-                        ? 0
-                        : prepares(view) ? trial.pause().nanos() : trial.pause().wholeNanos());
+        Trial.Pause pause = trial == null ? Trial.Pause.UNKNOWN : trial.pause();
+        return Duration.ofNanos(prepares(view) ? pause.nanos() : pause.wholeNanos())
+                .plusNanos(KeyCut.isPossible(group, view) ? 0 : pause.keyNanos());
     }
 
     /** Returns whether this standby should begin a switch to its release. */
@@ -253,6 +256,11 @@ final class ReleaseHealth {
         Switch pending = ledger.pending();
         boolean served = view.runsActiveRelease() || !group.activePeers().isEmpty();
         if (pending != null) {
+            if (stalled && view.missingKeys() != 0) {
+                return NodeCodes.SWITCH_WAITS
+                        + " this node fetches the idempotency keys of the switch, which are in the snapshots of"
+                        + " a majority. If members are down, start them";
+            }
             if (!stalled || ledger.stage().hasBase() || replay.isUnderWay()) {
                 return null;
             }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *                                  encodes takes the place of the outline
  * 1 release, 0, int index, count   the release, and then those slots of the node's outcome file. Versions without
  *                                  that file answer with the release alone
+ * 1 release, 0, int index          the release, and then what {@link KeyCut#answer} writes
  * 2 snapshot, int least index      how versions without standings ask for {@link Resync#answer}
  * </pre>
  */
@@ -40,6 +41,11 @@ final class ReleaseRequests {
     static CompletableFuture<byte[]> askOutcomes(
             ReleasedGroup group, String node, long first, int count, Duration timeout) {
         return ask(group, node, out -> LongStream.of(0, first, count).forEach(out::integer), timeout);
+    }
+
+    /** Asks a node about its snapshot, and makes it get one that covers the index {@code least}. */
+    static CompletableFuture<byte[]> askSnapshot(ReleasedGroup group, String node, long least, Duration timeout) {
+        return ask(group, node, out -> LongStream.of(0, least).forEach(out::integer), timeout);
     }
 
     private static CompletableFuture<byte[]> ask(
@@ -79,7 +85,12 @@ final class ReleaseRequests {
         byte[] outline =
                 wanted > 0 ? outlines.get(group.id(), wanted) : agent.labels().encode(-wanted);
         if (wanted == 0 && !in.isAtEnd()) {
-            out.binary(group.outcomes().read(in.integer(), in.integer(0, RecordedOutcomes.PAGE)));
+            long index = in.integer();
+            if (in.isAtEnd()) {
+                agent.keys().answer(index, out, agent::wake);
+            } else {
+                out.binary(group.outcomes().read(index, in.integer(0, RecordedOutcomes.PAGE)));
+            }
         } else if (outline != null && outline.length < Requests.BODY_BYTES_MAX - 1024) {
             out.binary(outline);
         }

@@ -59,6 +59,10 @@ final class SnapshotKeeper {
         settlingNanos = Math.min(SETTLING_NANOS_MAX, bytes * NANOS_PER_COPIED_BYTE);
     }
 
+    boolean isWanted() {
+        return wanted.get() > group.snapshotIndex();
+    }
+
     /** Asks for a snapshot that covers an index. Thread-safe. */
     void want(long index) {
         wanted.accumulateAndGet(index, Math::max);

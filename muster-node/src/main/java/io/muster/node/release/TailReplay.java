@@ -71,7 +71,7 @@ final class TailReplay {
 
     /** Continues to read and replay the log entries. Returns the base once it is complete, and null until then. */
     @Nullable
-    List<Payload> step(ReleaseView view, Switch pending, Runnable wake) {
+    List<Payload> step(ReleaseView view, Switch pending, long cut, Runnable wake) {
         if (seal != pending.seal()) {
             clear();
             seal = pending.seal();
@@ -81,7 +81,7 @@ final class TailReplay {
             boolean mayDiffer = obstacle == null || known != outline.isKnown(view);
             if (tail != null && tail.read(wake) && outline.isSettled(view) && mayDiffer) {
                 known = outline.isKnown(view);
-                begin(view, tail, wake);
+                begin(view, tail, cut, wake);
             }
         } catch (IllegalStateException e) {
             obstacle = e.getMessage();
@@ -113,7 +113,7 @@ final class TailReplay {
                 + (texts.size() > NAMES_MAX ? " and more" : "");
     }
 
-    private void begin(ReleaseView view, PassedEntries read, Runnable wake) {
+    private void begin(ReleaseView view, PassedEntries read, long cut, Runnable wake) {
         ReplayInput input = read.input(outline, view);
         List<String> changed = input.changed();
         String names = some(changed);
@@ -142,6 +142,7 @@ final class TailReplay {
         base = group.tasks()
                 .replay(
                         input,
+                        cut,
                         crosses || !changed.isEmpty(),
                         found -> found.losses().isEmpty() || group.isForDevelopment(),
                         index -> running = index == 0 ? null : new Running(index, group.now()));

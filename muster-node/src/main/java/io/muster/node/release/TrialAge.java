@@ -3,6 +3,7 @@ package io.muster.node.release;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ReleaseView;
 import io.muster.release.Trial;
+import java.time.Duration;
 
 /**
  * Decides whether a standby's trial has used a current state. That state must hold every command before this process
@@ -10,11 +11,13 @@ import io.muster.release.Trial;
  * #update}; any thread may call the other methods.
  */
 final class TrialAge {
+    private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
+
     /** The last command at the time when the active release, or the need for a switch, last changed. */
-    private record Mark(long opened, boolean due, long lastCommand) {}
+    private record Mark(long opened, boolean due, long lastCommand, long at) {}
 
     private final ReleasedGroup group;
-    private volatile Mark mark = new Mark(-1, false, 0);
+    private volatile Mark mark = new Mark(-1, false, 0, 0);
 
     TrialAge(ReleasedGroup group) {
         this.group = group;
@@ -22,7 +25,7 @@ final class TrialAge {
 
     void update(ReleaseView view) {
         if (view.announced() && !holds(mark, view)) {
-            mark = new Mark(view.ledger().opened(), isDue(view), group.state().lastCommand());
+            mark = new Mark(view.ledger().opened(), isDue(view), group.state().lastCommand(), group.now());
         }
     }
 
@@ -37,6 +40,14 @@ final class TrialAge {
     /** Returns the least index of a current state. */
     long leastIndex() {
         return mark.lastCommand;
+    }
+
+    /** Returns {@link #leastIndex}, or the last command if the switch has been due for long, as before an approval. */
+    long recentIndex() {
+        Mark known = mark;
+        return known.due && group.now() - known.at < RECENT_NANOS
+                ? known.lastCommand
+                : group.state().lastCommand();
     }
 
     /** Returns whether the trial is current, or no replica could supply a later state. */

@@ -187,7 +187,7 @@ public final class Applier implements Duty {
     }
 
     /**
-     * Returns how many entries to apply at once. With an {@code ApplyGate}, this is at most one batch, which takes
+     * Returns how many entries to apply at once. This is at most one batch. With an {@code ApplyGate}, it takes
      * effect completely or not at all.
      */
     private static int admitted(GroupStateMachine state, List<Entry> entries) {
@@ -198,10 +198,12 @@ public final class Applier implements Duty {
         }
         DivergenceDetector detector = state.detector();
         int count = detector == null ? entries.size() : detector.untilRound(entries);
-        if (gate == null) {
+        int allowed = state.admitted(entries.subList(0, StateReplay.endOfBatch(entries, 0)));
+        count = Math.min(count, allowed);
+        if (gate == null || allowed == 0) {
             return count;
         }
-        int admitted = gate.admitted(entries.subList(0, Math.min(count, StateReplay.endOfBatch(entries, 0))));
+        int admitted = gate.admitted(entries.subList(0, count));
         if (admitted == 0) {
             gate.onHeld(entries.getFirst(), state.members());
         }

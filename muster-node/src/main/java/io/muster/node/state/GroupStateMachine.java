@@ -177,6 +177,11 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         return results;
     }
 
+    /** Returns how many of the next entries this state can take at once. Applier only. */
+    int admitted(List<Entry> entries) {
+        return entries.size();
+    }
+
     /** Applies one batch under the exclusive lock, and returns the position after its last applied entry. */
     private int applyBatch(List<Entry> entries, int from, int to, Applied[] results, Runnable onProgress) {
         if (gate != null) {
@@ -374,11 +379,16 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     /** Writes the state to a snapshot on the thread that runs commands. Commands wait, but reads can run. */
     @Override
-    @SuppressWarnings("try") // it acts through the current thread
     public void save(OutputStream out) throws IOException {
+        saveBase(out, 0);
+    }
+
+    /** Like {@link #save}, but omits the idempotency keys up to the index {@code cut}. */
+    @SuppressWarnings("try") // it acts through the current thread
+    void saveBase(OutputStream out, long cut) throws IOException {
         LockedSection section = LockedSection.enter();
         try (OlderReaders unused = new OlderReaders(hasOlderReaders())) {
-            new GuardedWriter(state::save, notices.environment()).write(out);
+            new GuardedWriter(to -> state.saveBase(to, cut), notices.environment()).write(out);
         } finally {
             Thread.interrupted();
             section.leave();
@@ -396,6 +406,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         LockedSection section = LockedSection.enter();
         lock.lockWrite();
         try {
+            state.dropKeys();
             ReplicatedState restored = loader.load(mark, in);
             if (restored.applied() != mark.last().index()) {
                 throw new IllegalStateException("the snapshot of " + mark.last() + " of group " + group

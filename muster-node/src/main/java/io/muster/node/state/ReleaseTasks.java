@@ -98,29 +98,43 @@ public record ReleaseTasks(
      * Encodes the state of this replica as the base of the switch that began at {@code seal}.
      *
      * @param precopy the precopy that the log holds, or null
+     * @param cut the index up to which the base omits idempotency keys
      */
-    public CompletableFuture<List<Payload>> baseOfState(long seal, @Nullable Precopy precopy) {
+    public CompletableFuture<List<Payload>> baseOfState(long seal, @Nullable Precopy precopy, long cut) {
         return submit(progress -> {
             requirePending(seal);
             ChunkBuffer out = new ChunkBuffer(chunkBytes);
             if (precopy == null) {
-                state.save(progress.with(out));
+                state.saveBase(progress.with(out), cut);
             } else {
-                precopy.saveChanges(() -> state.save(progress.with(out)));
+                precopy.saveChanges(() -> state.saveBase(progress.with(out), cut));
             }
             return out.finish();
         });
     }
 
-    /** Reads a stored snapshot as a base. */
-    public CompletableFuture<List<Payload>> baseOfSnapshot(SnapshotMark mark) {
+    /** Reads a stored snapshot as a base that omits the idempotency keys up to the index {@code cut}. */
+    public CompletableFuture<List<Payload>> baseOfSnapshot(SnapshotMark mark, long cut) {
         return submit(progress -> {
             try (SnapshotReader reader = open(mark)) {
                 ChunkBuffer out = new ChunkBuffer(chunkBytes);
-                reader.transferTo(progress.with(out));
+                state.state().copyAsBase(progress.with(reader), out, cut);
                 return out.finish();
             }
         });
+    }
+
+    /**
+     * Completes the loaded base with the idempotency keys of a stored snapshot; see {@code ReleaseTracker.loadKeys}.
+     */
+    public CompletableFuture<Boolean> loadKeys(long seal, @Nullable SnapshotMark mark, boolean acceptsLoss) {
+        return submit(exclusively(progress -> {
+            requirePending(seal);
+            try (SnapshotReader reader = mark == null ? null : open(mark)) {
+                state.tracker().loadKeys(reader == null ? null : progress.with(reader), acceptsLoss);
+                return true;
+            }
+        }));
     }
 
     /** What a replay has found, and its base if that was wanted. */
@@ -130,30 +144,37 @@ public record ReleaseTasks(
     /**
      * Applies the entries of another release with this standby's code.
      *
+     * @param cut the index up to which the base omits idempotency keys
      * @param forced whether the code of the writes may have changed. If so, that code expects the migrated state. If
      *     not, the replay must give the results that a replica would have given
      * @param wanted decides whether the state becomes a base; otherwise the replay has no effect
      * @param running receives the index of each entry before it runs, and 0 after the last
      */
     public CompletableFuture<Replayed> replay(
-            ReplayInput input, boolean forced, Predicate<ReplayFindings> wanted, LongConsumer running) {
+            ReplayInput input, long cut, boolean forced, Predicate<ReplayFindings> wanted, LongConsumer running) {
         return submit(exclusively(progress -> {
             requirePending(input.seal());
             if (!state.tracker().takeHandler()) {
                 throw new IllegalStateException("the switch has got its base meanwhile");
             }
+            state.state().dropKeys();
             CheckedReplay replay = new CheckedReplay(state, input, forced, running);
             List<Payload> base = null;
             try {
                 ReplicatedState copy = replay.run(empty -> load(empty, input.from(), progress), progress);
-                List<Payload> saved = save(copy, progress);
+                List<Payload> saved = save(
+                        copy,
+                        Math.min(
+                                cut,
+                                input.from() == null ? 0 : input.from().last().index()),
+                        progress);
                 ReplicatedState merged =
                         forced ? replay.merge(ChunkBuffer.read(saved, progress::recordProgress)) : null;
                 if (wanted.test(replay.findings())) {
                     if (!forced) {
                         replay.claim();
                     }
-                    base = merged == null ? saved : save(merged, progress);
+                    base = merged == null ? saved : save(merged, 0, progress);
                 }
                 return new Replayed(replay.findings(), base);
             } finally {
@@ -164,9 +185,9 @@ public record ReleaseTasks(
         }));
     }
 
-    private List<Payload> save(ReplicatedState copy, ApplyProgress progress) throws IOException {
+    private List<Payload> save(ReplicatedState copy, long cut, ApplyProgress progress) throws IOException {
         ChunkBuffer out = new ChunkBuffer(chunkBytes);
-        copy.save(progress.with(out));
+        copy.saveBase(progress.with(out), cut);
         return out.finish();
     }
 

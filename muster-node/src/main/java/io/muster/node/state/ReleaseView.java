@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param trial the outcome of this standby's last trial, or null
  * @param prepared the index of the last preparation whose precopy this standby has read
  * @param precopyFails whether this node's code has failed to use a precopy
+ * @param missingKeys the least index of a snapshot with the idempotency keys that the loaded base lacks, or 0
  */
 public record ReleaseView(
         ReleaseLedger ledger,
@@ -27,8 +28,9 @@ public record ReleaseView(
         @Nullable Trial base,
         @Nullable Trial trial,
         long prepared,
-        boolean precopyFails) {
+        boolean precopyFails,
+        long missingKeys) {
 
     static final ReleaseView INITIAL =
-            new ReleaseView(ReleaseLedger.EMPTY, Membership.NONE, true, false, false, null, null, 0, false);
+            new ReleaseView(ReleaseLedger.EMPTY, Membership.NONE, true, false, false, null, null, 0, false, 0);
 }

@@ -80,6 +80,7 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     private volatile ReleaseView view = ReleaseView.INITIAL;
     private volatile long lastCommand;
     private volatile long activeProcess;
+    private volatile long heldSeal;
 
     /**
      * Creates the empty state.
@@ -162,6 +163,28 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
 
     ReleaseTracker tracker() {
         return state().releases();
+    }
+
+    /** Makes each {@code Open} entry begin a batch, and holds it back while the base lacks idempotency keys. */
+    @Override
+    int admitted(List<Entry> entries) {
+        Switch pending = tracker().ledger().pending();
+        if (pending != null
+                && tracker().missingKeys() != 0
+                && ReplayInput.sealOpenedBy(entries.getFirst()) == pending.seal()) {
+            heldSeal = pending.seal();
+            return 0;
+        }
+        int count = 1;
+        while (count < entries.size() && ReplayInput.sealOpenedBy(entries.get(count)) == 0) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns whether the log shows that another node has ended a switch for which this one lacks keys. */
+    public boolean hasOpenedElsewhere(Switch pending) {
+        return heldSeal == pending.seal();
     }
 
     @Override
@@ -275,7 +298,8 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
                 && old.base() == tracker.loadedBase()
                 && old.trial() == tracker.trial()
                 && old.prepared() == tracker.prepared()
-                && old.precopyFails() == tracker.precopyFails();
+                && old.precopyFails() == tracker.precopyFails()
+                && old.missingKeys() == tracker.missingKeys();
         if (!same) {
             view = new ReleaseView(
                     tracker.ledger(),
@@ -286,7 +310,8 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
                     tracker.loadedBase(),
                     tracker.trial(),
                     tracker.prepared(),
-                    tracker.precopyFails());
+                    tracker.precopyFails(),
+                    tracker.missingKeys());
             encodedMembers = members();
         }
         super.publish();

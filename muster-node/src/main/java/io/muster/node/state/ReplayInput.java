@@ -29,6 +29,9 @@ public record ReplayInput(
         List<String> changed,
         boolean sameBuild) {
 
+    /** A bound that spares decoding the chunks of a base. */
+    private static final int OPEN_BYTES_MAX = 64;
+
     /** Returns the name of each command in an entry. */
     public static List<String> writesOf(Entry entry, CommandHandler handler) {
         List<String> names = new ArrayList<>();
@@ -65,8 +68,10 @@ public record ReplayInput(
                         .noneMatch(entry -> entry.kind() == EntryKind.COMMAND || sealOpenedBy(entry) != 0);
     }
 
-    private static long sealOpenedBy(Entry entry) {
+    /** Returns the seal that an {@code Open} entry names, or 0 for any other entry. */
+    static long sealOpenedBy(Entry entry) {
         return entry.kind() == EntryKind.SESSION
+                        && entry.payload().size() <= OPEN_BYTES_MAX
                         && Envelope.isRelease(entry.payload())
                         && Envelope.decodeRelease(entry.payload()) instanceof ReleaseEntry.Open open
                 ? open.seal()

@@ -98,7 +98,8 @@ final class Callers {
                 run.coverage.count("command ids refused");
             }
         } else {
-            repeat(id, write, options.withIdempotencyKey("key " + write), REPEATS);
+            // A few long keys weigh enough for a switch to leave them out of its base.
+            repeat(id, write, options.withIdempotencyKey("key ".repeat(56) + write), REPEATS);
         }
     }
 

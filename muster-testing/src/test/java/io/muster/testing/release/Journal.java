@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -40,6 +41,9 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
 
     private final Build build;
     private final int padding;
+    /** The bytes that each result has beyond its position. */
+    int resultPadding;
+
     private LongPredicate overflows = write -> false;
     private LongPredicate undecodable = write -> false;
     private final List<Line> lines = new ArrayList<>();
@@ -101,7 +105,7 @@ final class Journal implements CommandHandler, ApplicationCode, ApplicationCode.
         if (overflows.test(write)) {
             throw new StackOverflowError();
         }
-        return position().encode();
+        return Arrays.copyOf(position().encode(), 12 + resultPadding);
     }
 
     @Override

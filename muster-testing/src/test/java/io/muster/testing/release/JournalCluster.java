@@ -268,6 +268,10 @@ final class JournalCluster implements AutoCloseable {
                 });
     }
 
+    Journal journal(String id) {
+        return journals.get(id);
+    }
+
     List<Line> history(String id) {
         return journals.get(id).lines();
     }
