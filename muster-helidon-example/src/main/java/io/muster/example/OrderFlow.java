@@ -50,7 +50,7 @@ public class OrderFlow implements WorkflowCode<Order, String> {
             approval.refuse("the order is rejected, and its charge will be refunded");
             throw new WorkflowFailure("the order was rejected");
         }
-        // A real code would come from an activity, because this generator is not secure.
+        // Every replay draws the same code, and no caller can compute it.
         approval.answer(
                 new Confirmation(order.cents(), Integer.toString(wf.random().nextInt(100_000, 1_000_000))));
 

@@ -195,11 +195,11 @@ class HeapBudgetTest {
     }
 
     @Test
-    void historyIsEvictedForTheSmallestHeapWithoutANewLevel() throws Exception {
+    void historyIsEvictedForTheSmallestHeap() throws Exception {
         start();
         assertHistoryFitsTheSmallestHeap();
         assertEquals(metric("n3", "muster_shard_max_bytes"), metric("n1", "muster_shard_max_bytes"));
-        assertEquals(6, metric("n1", "muster_shard_level{group=\"muster-shard-0\"}"));
+        assertEquals(7, metric("n1", "muster_shard_level{group=\"muster-shard-0\"}"));
     }
 
     @Test

@@ -42,11 +42,11 @@ public final class Levels {
      */
     public static final int TIME_OF_DAY = 6;
 
-    /**
-     * Shards: starts that writes have requested, and a limit that changes under one leader. A shard reaches this level
-     * only with the first such command.
-     */
+    /** Shards: starts that writes have requested, and a limit that changes under one leader. */
     public static final int WORK_FROM_WRITES = 7;
+
+    /** Shards: a secret, from which the random values of workflows derive. */
+    public static final int RUN_SECRETS = 7;
 
     private Levels() {}
 }

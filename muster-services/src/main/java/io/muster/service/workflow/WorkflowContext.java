@@ -35,7 +35,10 @@ public interface WorkflowContext {
     /** {@return the log time of the latest awaited outcome, or of the start; the same in every replay} */
     Instant now();
 
-    /** {@return a generator that yields the same numbers in every replay; it is not secure} */
+    /**
+     * {@return a generator that yields the same numbers in every replay} They derive from a secret that callers do not
+     * see. Only a run that began before all members had a version of Muster with that secret has predictable numbers.
+     */
     RandomGenerator random();
 
     /**

@@ -17,9 +17,9 @@ import java.util.Set;
 
 /** Finds the rows, sessions and idempotency keys that replicas still hold. No API shows them, so it reads internals. */
 final class Residue {
-    /** These tables have one row for each pair of shards, change stream, job type or queue, whatever the load. */
+    /** These tables have one row for each shard, pair of shards, change stream, job type or queue. */
     private static final Set<String> PERMANENT =
-            Set.of("shard.sent", "shard.received", "sources", "workflow.channels", "queue.settings");
+            Set.of("shard.secret", "shard.sent", "shard.received", "sources", "workflow.channels", "queue.settings");
 
     private Residue() {}
 

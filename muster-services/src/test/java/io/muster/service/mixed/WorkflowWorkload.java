@@ -67,9 +67,11 @@ final class WorkflowWorkload implements Workload {
         }
     }
 
-    record Child(Steps steps) implements WorkflowCode<Part, String> {
+    record Child(Steps steps, Map<String, Set<Long>> draws) implements WorkflowCode<Part, String> {
         @Override
         public String run(Part part, WorkflowContext wf) throws Exception {
+            draws.computeIfAbsent(wf.runId(), id -> new TreeSet<>())
+                    .add(wf.random().nextLong());
             steps.work(part.name(), 0);
             wf.sleep(part.endless() ? Duration.ofDays(365) : Duration.ofMillis(1200));
             return part.name();
@@ -80,6 +82,7 @@ final class WorkflowWorkload implements Workload {
     private final Tally tally;
     private final Map<String, Plan> orders = new TreeMap<>();
     private final Map<String, Set<String>> runIds = new TreeMap<>();
+    private final Map<String, Set<Long>> draws = new TreeMap<>();
     // By the name of each step that has begun.
     private final Map<String, Set<String>> activityKeys = new TreeMap<>();
     private final Map<String, Set<Integer>> attempts = new TreeMap<>();
@@ -114,7 +117,7 @@ final class WorkflowWorkload implements Workload {
         Steps steps =
                 registry.activities(Steps.class, (name, failures) -> work(services, name, failures), m -> options);
         registry.register(Order.class, WorkflowOptions.named("order"), () -> new Order(steps));
-        registry.register(Child.class, WorkflowOptions.named("child"), () -> new Child(steps));
+        registry.register(Child.class, WorkflowOptions.named("child"), () -> new Child(steps, draws));
     }
 
     private int work(Services services, String name, int failures) throws IOException, InterruptedException {
@@ -210,6 +213,7 @@ final class WorkflowWorkload implements Workload {
         activityKeys.forEach((step, found) -> assertEquals(1, found.size(), "the keys of step " + step + ": " + found));
         assertEquals(
                 activityKeys.size(), activityKeys.values().stream().distinct().count(), "steps share a key");
+        draws.forEach((run, values) -> assertEquals(1, values.size(), "the random values of the replays of " + run));
         for (WorkflowInfo info : executions(services)) {
             if (info.type().equals("child")) {
                 assertTrue(

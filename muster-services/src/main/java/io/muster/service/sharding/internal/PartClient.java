@@ -141,10 +141,16 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
         }
     }
 
+    /** Waits for a shard's upgrade to this build's command level, if it is about to happen. */
+    public void awaitDueUpgrade(ShardId shard) {
+        awaitReadable(shard);
+        shards.upgrader().awaitIfDue(shard);
+    }
+
     /** Raises a shard to a command level. The caller must know that all members support it. */
     public void raiseLevel(ShardId shard, int level) {
         if (!hasLevel(shard, level)) {
-            shards.call(shard, new ShardCommand.Upgrade(level, shards.keepsResults()), options());
+            shards.call(shard, ShardUpgrader.command(shards, level), options());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
+import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.GroupClock;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,10 @@ public interface PartContext<C> {
 
     /** Returns the {@code muster.idempotency.window} of the shard's latest leader, in milliseconds. */
     long keyWindow();
+
+    /** Returns the shard's secret, or null below command level 7. The random values of an entry are predictable. */
+    @Nullable
+    Bytes secret();
 
     /**
      * Returns the call context that was sent with a caller's command, or null. A repetition of the command may have

@@ -1,5 +1,6 @@
 package io.muster.service.sharding.internal;
 
+import io.muster.Sensitive;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
@@ -26,9 +27,14 @@ sealed interface ShardCommand {
 
     /** Raises the shard to a command level, which every member supports. Later entries are applied at that level. */
     record Upgrade(
-            int level, @Added(level = Levels.EVICTION) boolean keepsResults) implements ShardCommand {
+            int level,
+            @Added(level = Levels.EVICTION) boolean keepsResults,
+
+            @Added(level = Levels.RUN_SECRETS) @Sensitive @Nullable
+            Bytes secret)
+            implements ShardCommand {
         Upgrade(int level) {
-            this(level, false);
+            this(level, false, null);
         }
     }
 

@@ -74,7 +74,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         boolean client = node.config().client();
         Shards shards = new Shards(node, layout);
         Map<String, ShardRunner> runners = new LinkedHashMap<>();
-        ShardUpgrader upgrader = new ShardUpgrader(shards);
+        ShardUpgrader upgrader = shards.upgrader();
         handlers.forEach((id, handler) -> {
             shards.add(id, Objects.requireNonNull(states.get(id)), handler);
             if (!client) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The command level to which this build upgrades the shards automatically. */
-    static final int LEVEL = Levels.TIME_OF_DAY;
+    static final int LEVEL = Levels.RUN_SECRETS;
 
     /**
      * The bits by which a recovery's number is shifted left to give {@code numberFloor}. That leaves room for a billion
@@ -53,6 +53,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final Counter rewoundTo;
     private final Counter evictionLevelSince;
     private final Table<String, Attempts> attempts;
+
+    /** Has at most one row. It is no counter, because the management API shows those. */
+    private final Table<Integer, Bytes> secret;
+
     private final ShardOutbox outbox;
     private final @Nullable FinishedWork finished;
     private final Map<String, Mounted<?, ?, ?>> parts = new TreeMap<>();
@@ -86,6 +90,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         this.rewoundTo = own.counter("rewound-to");
         this.evictionLevelSince = own.counter("level-4-since");
         this.attempts = own.table("attempts", String.class, Attempts.class, (work, row) -> 200L + work.length());
+        this.secret = own.table("secret", Integer.class, Bytes.class, (key, row) -> 0L);
         this.outbox = new ShardOutbox(own);
         declared.forEach(part -> parts.put(part.name(), new Mounted<>(part)));
         this.weighed = Stream.concat(Stream.of(own), parts.values().stream().map(part -> part.declared))
@@ -104,7 +109,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     @Override
     public int level() {
-        return Levels.WORK_FROM_WRITES;
+        return LEVEL;
     }
 
     /**
@@ -192,6 +197,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private void upgrade(ShardCommand.Upgrade upgrade) {
         boolean reaches4 = currentLevel() < Levels.EVICTION && upgrade.level() >= Levels.EVICTION;
         upgradedTo.set(Math.max(upgradedTo.value(), upgrade.level()));
+        if (upgrade.secret() != null && secret.size() == 0) {
+            secret.put(0, upgrade.secret());
+        }
         if (reaches4) {
             keepsResults.set(upgrade.keepsResults() ? 1 : 0);
             parts.values().forEach(part -> part.logic.reachedEvictionLevel());
@@ -432,6 +440,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         @Override
         public long keyWindow() {
             return ShardState.this.keyWindow();
+        }
+
+        @Override
+        public @Nullable Bytes secret() {
+            return secret.find(0);
         }
 
         @Override

@@ -1,24 +1,47 @@
 package io.muster.service.sharding.internal;
 
 import io.muster.codes.ServiceCodes;
+import io.muster.platform.SecretSource;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.MemberLevels;
 import io.muster.service.internal.Recoveries;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Raises the shards that this node leads to this build's command level, once all members support it. Thread-safe. */
 final class ShardUpgrader {
 
     private final Shards shards;
     private final MemberLevels levels;
+    private final Set<ShardId> awaited = ConcurrentHashMap.newKeySet();
 
     ShardUpgrader(Shards shards) {
         this.shards = shards;
         this.levels = new MemberLevels(
-                shards.node(),
-                "shard",
-                Levels.WORK_FROM_WRITES,
-                ServiceCodes.SHARD_LEVEL_HELD + " entities and workflows");
+                shards.node(), "shard", ShardState.LEVEL, ServiceCodes.SHARD_LEVEL_HELD + " entities and workflows");
+    }
+
+    static ShardCommand.Upgrade command(Shards shards, int level) {
+        Bytes secret = level < Levels.RUN_SECRETS
+                ? null
+                : Bytes.of(((SecretSource) shards.node().host().system()).newSecret());
+        return new ShardCommand.Upgrade(level, shards.keepsResults(), secret);
+    }
+
+    /**
+     * Waits for the upgrade of a shard if all members support it, as in the first moments of a cluster. Only this
+     * node's first calls ask, so that an absent or older member does not delay the others.
+     */
+    void awaitIfDue(ShardId shard) {
+        if (!awaited.contains(shard)) {
+            if (shards.level(shard, ShardState.LEVEL) < ShardState.LEVEL && allConfirm(ShardState.LEVEL, Driver.IDLE)) {
+                var unused = shards.awaitLevel(shard, ShardState.LEVEL);
+            }
+            awaited.add(shard);
+        }
     }
 
     /**
@@ -30,7 +53,7 @@ final class ShardUpgrader {
             int current = shards.local(tenure.id(), ShardState::currentLevel);
             int next = current < ShardState.LEVEL ? reachable(tenure, current) : current;
             if (next > current) {
-                var upgrade = new ShardCommand.Upgrade(next, shards.keepsResults());
+                var upgrade = command(shards, next);
                 MemberLevels.raise(tenure.id().name(), () -> shards.call(tenure.id(), upgrade, shards.options()));
             }
             tenure.level(shards.local(tenure.id(), ShardState::currentLevel));
@@ -47,10 +70,7 @@ final class ShardUpgrader {
         followHeap(tenure.id());
     }
 
-    /**
-     * Logs a limit that has changed since this leader began. It waits until that matters, because the command
-     * excludes older versions from the shard.
-     */
+    /** Logs a limit that has changed since this leader began, once the shard is near it. */
     private void followHeap(ShardId id) {
         long wanted = shards.limit().evictsAt();
         long logged = shards.local(id, ShardState::evictsAt);
@@ -77,6 +97,9 @@ final class ShardUpgrader {
                 || allConfirm(Levels.JOBS_AND_RETRIES, MemberLevels.WAIT);
         if (atJobsLevel && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
             return ShardState.LEVEL;
+        }
+        if (atJobsLevel && current < Levels.TIME_OF_DAY && allConfirm(Levels.TIME_OF_DAY, Duration.ZERO)) {
+            return Levels.TIME_OF_DAY;
         }
         if (atJobsLevel && current < Levels.KEPT_FAILURES && allConfirm(Levels.KEPT_FAILURES, Duration.ZERO)) {
             return Levels.KEPT_FAILURES;

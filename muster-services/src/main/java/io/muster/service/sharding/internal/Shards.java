@@ -70,6 +70,7 @@ final class Shards {
     private final boolean client;
     private final ShardQueries queries;
     private final ShardUsages usages;
+    private final ShardUpgrader upgrader;
     private final ShardQuery<Boolean, Long> charged;
     private volatile boolean stopping;
 
@@ -99,7 +100,12 @@ final class Shards {
                 .charged());
         queries.serve(charged);
         queries.serve(LEVEL);
+        this.upgrader = new ShardUpgrader(this);
         this.full = new FullShards(this);
+    }
+
+    ShardUpgrader upgrader() {
+        return upgrader;
     }
 
     boolean stopping() {

@@ -301,4 +301,26 @@ public abstract class WorkflowEngineContract extends WorkflowEngineContractOrdin
         String failure = reach(run, WorkflowState.PARKED).failure();
         assertTrue(failure.contains("wrong Pin[digits=***]"), failure);
     }
+
+    @Test
+    void theRandomValuesOfNoRunFollowFromItsId() throws Exception {
+        Set<Long> drawn = ConcurrentHashMap.newKeySet();
+        Set<Long> guessed = ConcurrentHashMap.newKeySet();
+        Script draw = (wf, work) -> {
+            drawn.add(wf.random().nextLong());
+            guessed.addAll(List.of(predicted(wf.runId(), 0), predicted(wf.runId(), 1)));
+            return "";
+        };
+        scripts.put("draw", draw);
+
+        start("k", (wf, work) -> {
+                    draw.run(wf, work);
+                    wf.child(Scripted.class, "draw").join();
+                    return wf.continueAsNew("draw");
+                })
+                .join(LIMIT);
+
+        assertEquals(3, drawn.size());
+        assertTrue(drawn.stream().noneMatch(guessed::contains));
+    }
 }

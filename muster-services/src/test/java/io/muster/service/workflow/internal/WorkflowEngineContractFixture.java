@@ -21,7 +21,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -242,5 +244,12 @@ public abstract class WorkflowEngineContractFixture {
         WorkflowInfo info = run.describe();
         assertEquals(state, info.state(), info::toString);
         return info;
+    }
+
+    /** Returns the first random value of a run that has no secret. */
+    protected static long predicted(String runId, int generation) {
+        UUID id = UUID.fromString(runId);
+        long seed = id.getMostSignificantBits() * 31 + id.getLeastSignificantBits() + generation;
+        return new Random(seed * 0x9E3779B97F4A7C15L).nextLong();
     }
 }

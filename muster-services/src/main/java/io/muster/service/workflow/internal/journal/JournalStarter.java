@@ -178,6 +178,10 @@ final class JournalStarter {
     private WorkflowEngine.Launched startOnce(RunKey key, StoredStart start, WorkflowEngine.Launch launch) {
         ShardId shard = engine.shard(key);
         checkRoom(start, key.key());
+        if (!start.job()) {
+            // A workflow that starts before the upgrade gets no secret.
+            client.awaitDueUpgrade(shard);
+        }
         // Below command level 2 the call context is left out instead of failing the start. An older member would drop
         // it.
         boolean atJobsLevel = launch.context().isEmpty()

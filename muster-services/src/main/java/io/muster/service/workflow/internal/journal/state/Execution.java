@@ -262,6 +262,7 @@ public record Execution(
         return 600L
                 + key.key().length()
                 + origin.spec().input().size()
+                + (origin.secret() == null ? 0 : 50)
                 + status.length()
                 + stall.length()
                 + failure.length()

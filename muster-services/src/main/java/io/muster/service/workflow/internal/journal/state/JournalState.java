@@ -432,7 +432,8 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
                 now,
                 begun,
                 context.token(),
-                start.parent());
+                start.parent(),
+                Origin.secretOf(runId, launch == null ? Extras.Given.NONE : launch.given(), context));
         Extras.Given given = launch == null
                 ? Extras.Given.NONE
                 : launch.timeLimit() == 0 ? launch.given() : launch.given().withDeadline(begun + launch.timeLimit());

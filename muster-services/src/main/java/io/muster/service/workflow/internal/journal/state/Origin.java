@@ -3,7 +3,9 @@ package io.muster.service.workflow.internal.journal.state;
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
+import io.muster.service.sharding.internal.PartContext;
 import io.muster.service.sharding.internal.ShardId;
+import io.muster.service.workflow.internal.RunRandom;
 import io.muster.service.workflow.internal.Steps;
 import io.muster.service.workflow.internal.StoredStart;
 import io.muster.service.workflow.internal.WorkflowType;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param begun the time of day at which this run began
  * @param token the shard's token at that time
  * @param parent the step that awaits this execution, or null
+ * @param secret the key of its random values; null for a job, and for a run that began below command level 7
  */
 public record Origin(
         long serial,
@@ -33,7 +36,8 @@ public record Origin(
         long started,
         long begun,
         long token,
-        @Nullable Parent parent) {
+        @Nullable Parent parent,
+        @Added(level = Levels.RUN_SECRETS) @Nullable Bytes secret) {
     /** What the caller of a start specifies. The times are in milliseconds, as in {@link StoredStart}. */
     public record Spec(
             int version,
@@ -66,6 +70,11 @@ public record Origin(
             int slot,
             @Added(level = Levels.JOBS_AND_RETRIES) int round) {}
 
+    /** Returns the secret of a new run. It derives from the id, so a child draws the same values after a restore. */
+    static @Nullable Bytes secretOf(UUID runId, Extras.Given given, PartContext<?> context) {
+        return given.isJob() ? null : RunRandom.secret(context.secret(), runId.toString());
+    }
+
     /** Returns the text that the keys of all steps of this run begin with. */
     String runName() {
         return generation == 0 ? runId.toString() : runId + "." + generation;
@@ -77,17 +86,17 @@ public record Origin(
     }
 
     Origin withBegun(long time) {
-        return new Origin(serial, runId, generation, spec, inputHash, started, time, token, parent);
+        return new Origin(serial, runId, generation, spec, inputHash, started, time, token, parent, secret);
     }
 
     Origin withParent(Parent next) {
-        return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next);
+        return new Origin(serial, runId, generation, spec, inputHash, started, begun, token, next, secret);
     }
 
     /** Returns this run with the input that its parent passes now. */
     Origin withOtherInput(Bytes input, long hash) {
         Spec next = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
-        return new Origin(serial, runId, generation, next, hash, started, begun, token, parent);
+        return new Origin(serial, runId, generation, next, hash, started, begun, token, parent, secret);
     }
 
     Origin withInput(Bytes input, @Nullable Parent next) {
@@ -95,7 +104,7 @@ public record Origin(
             return this;
         }
         Spec kept = new Spec(spec.version(), spec.retention(), input, spec.keyWindow());
-        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next);
+        return new Origin(serial, runId, generation, kept, inputHash, started, begun, token, next, secret);
     }
 
     /** Returns the run as its code sees it. */
@@ -106,7 +115,7 @@ public record Origin(
                 runId.toString(),
                 spec.version(),
                 seed * 0x9E3779B97F4A7C15L,
-                null,
+                secret,
                 Instant.ofEpochMilli(begun));
     }
 }

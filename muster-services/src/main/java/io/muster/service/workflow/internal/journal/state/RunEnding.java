@@ -174,7 +174,8 @@ record RunEnding(RunEdit run) {
                 run.origin.started(),
                 run.now,
                 run.context.token(),
-                run.origin.parent());
+                run.origin.parent(),
+                Origin.secretOf(run.origin.runId(), run.extras.given(), run.context));
         run.scheduleDeadline(fixed);
         run.extras = run.extras.with(null, null);
         run.lastWait = 0;

@@ -127,7 +127,8 @@ record RunRewind(RunEdit run) {
                 run.now,
                 run.now,
                 run.context.token(),
-                run.origin.parent());
+                run.origin.parent(),
+                Origin.secretOf(runId, run.extras.given(), run.context));
         run.firstInput = null;
         Extras.Given given = run.extras.given();
         // Clears the first signal's idempotency key, which belongs to the run that received that signal.

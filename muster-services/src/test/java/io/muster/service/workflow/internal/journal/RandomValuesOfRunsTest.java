@@ -1,0 +1,67 @@
+package io.muster.service.workflow.internal.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import io.muster.service.Service;
+import io.muster.service.ServiceCluster;
+import io.muster.service.sharding.internal.ShardLevels;
+import io.muster.service.workflow.WorkflowContext;
+import io.muster.service.workflow.WorkflowState;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class RandomValuesOfRunsTest extends JournalFixture {
+    private static String drawAndWait(WorkflowContext wf, Work work) {
+        String value = Long.toString(wf.random().nextLong());
+        work.a(value);
+        wf.receive("go", String.class);
+        return value;
+    }
+
+    @Test
+    void aRunFromBeforeTheUpgradeKeepsItsValues() throws Exception {
+        memberAbsent = true;
+        workflows = open();
+        ShardLevels.raise(cluster.on("n1").node(), 0, 6);
+        reach(start("old", RandomValuesOfRunsTest::drawAndWait), WorkflowState.WAITING);
+
+        var run = restartAll("old");
+        assertEquals(3 * 7, metric("muster_shard_level"));
+        run.signal("go", "");
+
+        assertEquals(predicted(run.runId(), 0), Long.parseLong(run.join(LIMIT)));
+    }
+
+    @Test
+    void theValuesSurviveARestartAndAnExport() throws Exception {
+        properties.put("muster.snapshot.entries", "2");
+        reach(start("k", RandomValuesOfRunsTest::drawAndWait), WorkflowState.WAITING);
+
+        var run = restartAll("k");
+        assertEquals(Optional.empty(), workflows.verify(run.export()));
+        run.signal("go", "");
+
+        assertEquals(effects, List.of(run.join(LIMIT)));
+        var later = start("later", (wf, work) -> Long.toString(wf.random().nextLong()));
+        assertNotEquals(predicted(later.runId(), 0), Long.parseLong(later.join(LIMIT)));
+    }
+
+    @Test
+    void theFirstWorkflowOfAClusterHasASecret() throws Exception {
+        cluster = new ServiceCluster(
+                1,
+                properties,
+                services ->
+                        register(services.workflowRegistry(), 1, services.node().host()),
+                Service.WORKFLOWS);
+        workflows = cluster.on("n1").workflows();
+
+        var run = start("k", (wf, work) -> Long.toString(wf.random().nextLong()));
+
+        assertNotEquals(predicted(run.runId(), 0), Long.parseLong(run.join(LIMIT)));
+    }
+}
