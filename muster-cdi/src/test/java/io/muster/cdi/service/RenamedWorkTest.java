@@ -236,6 +236,9 @@ class RenamedWorkTest {
         Files.delete(directory.resolve("n1/names.state"));
         assertEquals(1, refused(1, TASKS + renamed(JOB)).size());
         assertEquals(2, refused(1, renamed(TASKS) + JOB).size());
+        String named =
+                TASKS.replaceAll("/\\*Billing\\.(\\w+)\\*/", "name = \"$1\",").replace(",)", ")");
+        assertEquals(2, refused(1, named).size());
         start(1, TASKS + JOB);
         Files.write(directory.resolve("n1/names.state"), new byte[0]);
         start(1, TASKS + JOB);

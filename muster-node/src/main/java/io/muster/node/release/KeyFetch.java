@@ -10,7 +10,9 @@ import io.muster.release.Switch;
 import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyFetch {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
+    private static final long RETRY_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final ReleasedGroup group;
     private Resync resync;
@@ -28,15 +31,18 @@ final class KeyFetch {
     // The index of the last snapshot that was read for this switch, or 0.
     private long tried;
     private boolean acceptedLoss;
+    private long retryAt;
 
     KeyFetch(ReleasedGroup group) {
         this.group = group;
         this.resync = new Resync(group);
     }
 
-    /** Returns whether a snapshot that should have had the keys has not given them. */
+    /** Returns whether a snapshot that should have had the keys has other ones. */
     boolean hasFailed() {
-        return tried != 0 && loading.isDone() && group.view().missingKeys() != 0;
+        return tried != 0
+                && loading.state() == Future.State.SUCCESS
+                && group.view().missingKeys() != 0;
     }
 
     void step(ReleaseView view, Runnable wake) {
@@ -54,6 +60,16 @@ final class KeyFetch {
             acceptedLoss = false;
             resync = new Resync(group);
         }
+        if (loading.isCompletedExceptionally()) {
+            // A failed read says nothing about the keys. The store no longer lists a snapshot that it has found
+            // damaged.
+            if (group.now() - retryAt < 0) {
+                return;
+            }
+            loading = CompletableFuture.completedFuture(true);
+            tried = 0;
+            acceptedLoss = false;
+        }
         SnapshotMark mark = group.newestSnapshot();
         long least = Math.max(view.missingKeys(), tried + 1);
         boolean opened = group.state().hasOpenedElsewhere(pending);
@@ -64,7 +80,7 @@ final class KeyFetch {
             } else {
                 load(mark, false, wake);
             }
-        } else if (opened && isAlone() && !acceptedLoss && !loading.isCompletedExceptionally()) {
+        } else if (opened && isAlone() && !acceptedLoss) {
             acceptedLoss = true;
             LOG.log(
                     Level.WARNING,
@@ -84,6 +100,7 @@ final class KeyFetch {
     }
 
     private void load(@Nullable SnapshotMark mark, boolean acceptsLoss, Runnable wake) {
+        retryAt = group.now() + RETRY_NANOS;
         loading = group.tasks().loadKeys(seal, mark, acceptsLoss);
         group.resume(null, false);
         var unused = loading.whenComplete((done, failure) -> {

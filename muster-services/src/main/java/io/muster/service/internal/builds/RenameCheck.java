@@ -134,8 +134,7 @@ public final class RenameCheck {
 
     /** Returns the names of the members' builds. */
     private BuildNames compareWithCluster(MusterNode node, Function<Consistency, List<StoredName>> tasks) {
-        if (own.declared().stream().noneMatch(StoredName::derived)
-                || (!hasData && config.peers().single())) {
+        if (own.declared().isEmpty() || (!hasData && config.peers().single())) {
             return BuildNames.union(List.of());
         }
         boolean led = awaitLeader(node);
