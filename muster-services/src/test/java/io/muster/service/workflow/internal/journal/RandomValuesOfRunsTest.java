@@ -3,8 +3,6 @@ package io.muster.service.workflow.internal.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.muster.service.Service;
-import io.muster.service.ServiceCluster;
 import io.muster.service.sharding.internal.ShardLevels;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowState;
@@ -52,13 +50,16 @@ class RandomValuesOfRunsTest extends JournalFixture {
 
     @Test
     void theFirstWorkflowOfAClusterHasASecret() throws Exception {
-        cluster = new ServiceCluster(
-                1,
-                properties,
-                services ->
-                        register(services.workflowRegistry(), 1, services.node().host()),
-                Service.WORKFLOWS);
-        workflows = cluster.on("n1").workflows();
+        memberAbsent = true;
+        open();
+        cluster.sim().restart("n3");
+        cluster.sim()
+                .runUntil(
+                        "n3 has caught up",
+                        LIMIT,
+                        () -> cluster.on("n3").node().glance("muster-shard-0").commitIndex() > 1);
+        workflows = cluster.on("n3").workflows();
+        assertEquals(3, metric("muster_shard_level"), "the upgrade is still to come");
 
         var run = start("k", (wf, work) -> Long.toString(wf.random().nextLong()));
 
