@@ -6,16 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
+import io.muster.Backup;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
+import io.muster.config.HeapBudget;
+import io.muster.node.backup.format.BackupFormat;
+import io.muster.node.backup.format.BackupKeys;
+import io.muster.node.backup.format.BackupOptions;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.job.JobOptions;
 import io.muster.service.topic.DurableTopic;
+import io.muster.service.topic.Retention;
 import io.muster.service.topic.internal.StoredPublication;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.service.workflow.StartOptions;
@@ -25,14 +31,18 @@ import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -62,7 +72,11 @@ class HeapBudgetTest {
     }
 
     static final class Mailer {
-        void send(String text) {}
+        void send(String text) {
+            if (text.startsWith("!")) {
+                throw new WorkflowFailure("bounced");
+            }
+        }
     }
 
     /** Returns as many characters as its input says, or fails with them if that is negative. */
@@ -236,16 +250,144 @@ class HeapBudgetTest {
         fill(25, i -> n1().collections().map("m", Integer.class, String.class).put(i, LARGE));
     }
 
-    @Test
-    void aClusterWithEarlierDataOnlyEvictsEvenOnAReplacedNode(@TempDir Path directory) throws Exception {
+    private void startRestored(Path directory, boolean earlier) throws Exception {
         start();
         Path backup = directory.resolve("backup");
         try (OutputStream out = Files.newOutputStream(backup)) {
             n1().backup(out, LIMIT);
         }
+        if (earlier) {
+            rewriteWithoutBudget(backup);
+        }
         sim.restore(backup);
         sim.ids().stream().filter(id -> !sim.isRunning(id)).forEach(sim::restart);
         sim.runFor(Duration.ofSeconds(20));
+    }
+
+    /** A node with a declared heap enforces the budget, so it must not lead. The others remember its heap. */
+    private void loseTheEnforcingNode() {
+        sim.crash("n3");
+        sim.runFor(Duration.ofSeconds(8));
+    }
+
+    private void rewriteWithoutBudget(Path file) throws Exception {
+        Map<Backup.Part, ByteArrayOutputStream> parts = new HashMap<>();
+        Backup read = BackupFormat.read(
+                new ByteArrayInputStream(Files.readAllBytes(file)),
+                OutputStream.nullOutputStream(),
+                null,
+                (part, chunk, last) -> parts.computeIfAbsent(part, key -> new ByteArrayOutputStream())
+                        .writeBytes(chunk));
+        assertEquals("n1", read.nodeId());
+        try (OutputStream out = Files.newOutputStream(file)) {
+            BackupFormat.write(
+                    out,
+                    read.time(),
+                    n1().node().config().node(),
+                    read.groups(),
+                    new BackupOptions("", 0, BackupKeys.NONE),
+                    (part, to) -> parts.get(part).writeTo(to));
+        }
+    }
+
+    private DurableTopic<String> trimmed(String name) {
+        topic(name).retain(new Retention(HOUR, 32 << 20, Retention.Policy.TRIM));
+        return topic(name);
+    }
+
+    @Test
+    void budgetSurvivesARestore(@TempDir Path directory) throws Exception {
+        startRestored(directory, false);
+        sim.ids().forEach(id -> assertTrue(metric(id, "muster_shard_max_bytes") < 3 << 20, id));
+    }
+
+    @Test
+    void budgetTrimsOnlyWhatConsumersHaveHandled() {
+        start();
+        AtomicBoolean down = new AtomicBoolean(true);
+        trimmed("t").consume("reader", message -> {
+            if (down.get()) {
+                throw new IllegalStateException("down");
+            }
+        });
+        sim.runFor(Duration.ofSeconds(2));
+        fill(30, i -> topic("t").publish(LARGE));
+        TopicModule topics = n1().unwrap(TopicModule.class);
+        fill(1, i -> topics.publish(topics.prepare(topic("t"), LARGE), "k"));
+        fill(5, i -> topic("other").publish(LARGE));
+        assertEquals(0, topic("t").status().firstOffset());
+
+        down.set(false);
+        sim.runFor(Duration.ofSeconds(20));
+        topic("t").publish(LARGE);
+        assertEquals(20, topic("t").status().firstOffset());
+    }
+
+    @Test
+    void budgetTakesRoomFromUnreadHistoryDownToItsReserve() {
+        start();
+        DurableTopic<String> history = trimmed("history");
+        IntStream.range(0, 25).forEach(i -> history.publish(LARGE));
+        fill(25, i -> topic("orders").publish(LARGE));
+        assertTrue(topic("orders").status().nextOffset() >= 17);
+        fill(30, i -> topic("orders").publish("x".repeat(5_000)));
+        IntStream.range(0, 30).forEach(i -> history.publish("x".repeat(10_000)));
+        assertEquals(256 << 10, (double) history.status().bytes(), 11_000);
+    }
+
+    @Test
+    void budgetKeepsTheBacklogOfAnEarlierCluster(@TempDir Path directory) throws Exception {
+        startRestored(directory, true);
+        DurableTopic<String> backlog = trimmed("t");
+        IntStream.range(0, 30).forEach(i -> backlog.publish(LARGE));
+        assertTrue(backlog.status().bytes() > 3_000_000);
+    }
+
+    @Test
+    void budgetKeepsHistoryBesideTheStateOfAnEarlierCluster(@TempDir Path directory) throws Exception {
+        startRestored(directory, true);
+        loseTheEnforcingNode();
+        IntStream.range(0, 32)
+                .forEach(i -> n1().entities().of(Shelf.class).get("s" + i).swap(LARGE.length(), 0));
+        pass(Duration.ofMinutes(10));
+        long state = shardBytes("n1");
+        IntStream.range(0, 5).forEach(i -> page("p" + i, LARGE.length()));
+        pass(Duration.ofMinutes(2));
+        page("next", 1);
+        assertTrue(shardBytes("n1") > state + 500_000, state + " bytes became " + shardBytes("n1"));
+    }
+
+    @Test
+    void budgetKeepsTheOldFailuresOfAnEarlierCluster(@TempDir Path directory) throws Exception {
+        startRestored(directory, true);
+        loseTheEnforcingNode();
+        IntStream.range(0, 12)
+                .forEach(i -> n1().jobs().of(Mailer::send).enqueue(null, "!" + LARGE, StartOptions.DEFAULT));
+        sim.runFor(Duration.ofSeconds(2));
+        pass(Duration.ofDays(2));
+        IntStream.range(0, 30).forEach(i -> page("p" + i, LARGE.length()));
+        pass(Duration.ofMinutes(2));
+        page("next", 1);
+        pass(Duration.ofDays(2));
+        assertTrue(shardBytes("n1") > 1_200_000);
+    }
+
+    @Test
+    void budgetIgnoresARemovedNodeAtAHandshake() {
+        start();
+        n1().node().administration().remove("n3", LIMIT);
+        sim.runFor(Duration.ofSeconds(3));
+        sim.crash("n2");
+        sim.restart("n2");
+        for (int i = 0; i < 1000; i++) {
+            sim.runFor(Duration.ofMillis(1));
+            assertTrue(HeapBudget.of(sim.node("n1")).bytes(HeapBudget.Share.TOPICS) > 2 << 20);
+        }
+    }
+
+    @Test
+    void aClusterWithEarlierDataOnlyEvictsEvenOnAReplacedNode(@TempDir Path directory) throws Exception {
+        startRestored(directory, true);
         sim.crash("n1");
         sim.wipe("n1");
         sim.restart("n1");

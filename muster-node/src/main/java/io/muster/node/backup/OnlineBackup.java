@@ -85,7 +85,8 @@ public final class OnlineBackup {
 
     public Backup write(OutputStream out, String description) {
         LockedSection.forbid("an administration call");
-        BackupOptions options = BackupOptions.of(parts.config(), description);
+        BackupOptions options = BackupOptions.of(parts.config(), description)
+                .withBudget(parts.counters().telemetry().heapBudget().isEnforced());
         try {
             Map<Backup.Part, GroupSnapshot> saved = captureAll();
             Instant now = parts.environment().clock().instant();

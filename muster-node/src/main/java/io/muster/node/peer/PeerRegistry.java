@@ -56,6 +56,7 @@ public final class PeerRegistry {
     private boolean anyAhead;
     private long version;
     private HeapBudget heap;
+    private LoggedMembership members = LoggedMembership.NONE;
 
     /**
      * Creates an empty registry of what peers report in their handshakes.
@@ -104,7 +105,7 @@ public final class PeerRegistry {
             // This directory is new, but its cluster is not.
             metadata.change(metadata.current().withBudget(false));
         }
-        followHeaps(LoggedMembership.NONE);
+        followHeaps();
         // Updates the stored hash of the services, because this node may have been upgraded since it recorded the peer.
         NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
         int services = servicesOf(handshake);
@@ -199,7 +200,8 @@ public final class PeerRegistry {
             });
         }
         joinRequests.tick(now, logs);
-        followHeaps(logs);
+        members = logs;
+        followHeaps();
     }
 
     /**
@@ -399,7 +401,7 @@ public final class PeerRegistry {
     /** Sets the budget that this node reports, and that follows the peers. Call it before the first handshake. */
     public void share(HeapBudget budget) {
         heap = budget;
-        followHeaps(LoggedMembership.NONE);
+        followHeaps();
     }
 
     HeapBudget heap() {
@@ -407,13 +409,13 @@ public final class PeerRegistry {
     }
 
     /** Tells the budget the smallest heap of a member. All peers count while the members are unknown. */
-    private void followHeaps(LoggedMembership logs) {
+    private void followHeaps() {
         long smallest = heap.ownUnit();
         for (Map.Entry<Long, Peer> each : peers.entrySet()) {
             HandshakeInfo shown = each.getValue().handshake;
             long unit = shown == null ? 0 : shown.heapUnit();
             boolean smaller = unit > 0 && (smallest == 0 || unit < smallest);
-            if (smaller && (logs.member(each.getKey()) != null || !logs.knowsAnyGroup())) {
+            if (smaller && (members.member(each.getKey()) != null || !members.knowsAnyGroup())) {
                 smallest = unit;
             }
         }

@@ -334,7 +334,7 @@ public record NodeStorage(
             // The metadata was lost. A single voter takes its directory id from the log, because no peer could readmit
             // it.
             metadata = first.dataOfOnlyVoter(self)
-                    .map(data -> NodeMetadata.fresh(data, false))
+                    .map(data -> NodeMetadata.fresh(data, false).withBudget(found.budgeted()))
                     .orElse(found);
         }
         return metadata.isJoining() && first.confirmsDirectory(self, metadata.directoryId())

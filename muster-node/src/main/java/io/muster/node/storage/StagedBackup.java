@@ -15,6 +15,7 @@ import io.muster.log.LogOwner;
 import io.muster.log.LogStore;
 import io.muster.node.backup.format.BackupFormat;
 import io.muster.node.backup.format.BackupKeys;
+import io.muster.node.backup.format.BackupManifest;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.peer.NodeMetadata;
@@ -32,6 +33,7 @@ import io.muster.snapshot.SnapshotWriter;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
 import io.muster.wire.NodeKey;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -309,20 +311,30 @@ public final class StagedBackup {
         }
     }
 
+    private InputStream open() throws IOException {
+        return Files.newInputStream(source.configured ? source.file : directory.resolve(UNPACKING));
+    }
+
+    private boolean isBudgeted() throws IOException {
+        try (DataInputStream in = new DataInputStream(open())) {
+            return BackupManifest.read(in).budgeted();
+        }
+    }
+
     private void write(LogDevice device, UUID fresh, Runnable progress) throws IOException {
         String id = config.node().id();
         Optional<LogIdentity> known = IdentityFile.peek(device);
         LogOwner owner = new LogOwner(known.map(LogIdentity::clusterId).orElse(fresh), id, NodeKey.of(id));
         NodeMetadataFile file = NodeMetadataFile.open(
                 device, NodeMetadata.fresh(environment.random().nextLong() | 1, false));
-        NodeMetadata metadata = file.metadata();
+        NodeMetadata metadata = file.metadata().withBudget(isBudgeted());
         file.write(metadata);
         Payload alone = ForcedRecovery.alone(owner, metadata.directoryId());
         LogOpener opener = new LogOpener(config, storage, directory, device, environment.random(), environment.clock());
         try (LogStore log = opener.open(owner, known.isPresent(), groups, metadata);
                 SnapshotStore snapshots = NodeStorage.snapshots(storage, owner, directory, device);
                 SnapshotSink sink = new SnapshotSink(snapshots, alone);
-                InputStream in = Files.newInputStream(source.configured ? source.file : directory.resolve(UNPACKING))) {
+                InputStream in = open()) {
             Backup read = BackupFormat.read(in, OutputStream.nullOutputStream(), keys, (part, chunk, last) -> {
                 sink.accept(part, chunk, last);
                 progress.run();

@@ -30,6 +30,9 @@ public record BackupManifest(
     private static final int SALT_BYTES = 32;
     private static final String INVALID = "its manifest is invalid";
 
+    /** Follows the node id. Older versions only display that text, whereas they would reject a new field. */
+    private static final String BUDGETED = " (heap budget)";
+
     /**
      * Creates the manifest, which is the header, of a new backup. A backup without a description, compression or
      * encryption uses format version 1, so that versions of Muster that read only that format can restore it. Any other
@@ -40,7 +43,7 @@ public record BackupManifest(
                 options.isPlain() ? 1 : 2,
                 Instant.ofEpochMilli(time.toEpochMilli()),
                 node.clusterName(),
-                node.id(),
+                node.id() + (options.budgeted() ? BUDGETED : ""),
                 parts,
                 options.description(),
                 options.compression(),
@@ -107,6 +110,11 @@ public record BackupManifest(
         return bytes.toByteArray();
     }
 
+    /** Returns whether the saved cluster enforced the heap budget. */
+    public boolean budgeted() {
+        return node.endsWith(BUDGETED);
+    }
+
     boolean encrypted() {
         return !salt.isEmpty();
     }
@@ -119,7 +127,7 @@ public record BackupManifest(
         return new Backup(
                 time,
                 cluster,
-                node,
+                node.replace(BUDGETED, ""),
                 parts,
                 bytes,
                 HexFormat.of().formatHex(sha256),

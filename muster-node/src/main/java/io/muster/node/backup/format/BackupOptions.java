@@ -3,8 +3,12 @@ package io.muster.node.backup.format;
 import io.muster.MusterConfig;
 import io.muster.config.StorageKeys;
 
-/** How one backup is written. A compression level of 0 means none. */
-public record BackupOptions(String description, int compression, BackupKeys keys) {
+/**
+ * How one backup is written. A compression level of 0 means none.
+ *
+ * @param budgeted whether a cluster restored from it enforces the heap budget
+ */
+public record BackupOptions(String description, int compression, BackupKeys keys, boolean budgeted) {
     private static final int DESCRIPTION_MAX = 1000;
 
     /**
@@ -19,6 +23,11 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         }
     }
 
+    /** Creates the options of a cluster that does not enforce the heap budget. */
+    public BackupOptions(String description, int compression, BackupKeys keys) {
+        this(description, compression, keys, false);
+    }
+
     /**
      * Returns the backup options from the configuration. Each call reads the file of encryption keys again, so a new
      * key takes effect without a restart of the node.
@@ -26,6 +35,10 @@ public record BackupOptions(String description, int compression, BackupKeys keys
     public static BackupOptions of(MusterConfig config, String description) {
         int level = config.get(StorageKeys.BACKUP_COMPRESSION);
         return new BackupOptions(description, level, BackupKeys.of(config));
+    }
+
+    public BackupOptions withBudget(boolean enforced) {
+        return new BackupOptions(description, compression, keys, enforced);
     }
 
     boolean isPlain() {

@@ -10,6 +10,9 @@ public interface FinishedWork {
      */
     ShardUsage usage(long limit, long used, long now, boolean keepsResults);
 
+    /** Returns the room that finished work needs so that all other history is evicted before any failure. */
+    long roomForFailures();
+
     /** Shrinks or removes the least important row, during apply. Returns false if no row may be evicted. */
     boolean evict(long now, boolean keepsResults);
 }

@@ -31,7 +31,8 @@ final class HeapCheck {
                 + held
                 + " full shards (muster.shards, muster.shard.max-bytes=" + each + ") take up to " + (ofShards >> 20)
                 + " MiB, and idempotency keys (muster.idempotency.max-bytes) " + (ofKeys >> 20)
-                + " MiB. Finished work fills the shards over time: raise the heap, or lower muster.shard.max-bytes");
+                + " MiB. Finished work fills the shards over time: raise the heap, or lower muster.shard.max-bytes"
+                + ". If these limits are not set, muster.limits.heap makes them follow the heap");
     }
 
     /** Returns the heap that this node needs for each byte of the shards' limit. */

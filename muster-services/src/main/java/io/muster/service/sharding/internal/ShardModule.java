@@ -103,7 +103,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
                         node.config(),
                         states.size(),
                         HeapBudget.of(node).heap(),
-                        shards.limit().evictsAt())
+                        shards.limit().refusesAt())
                 .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";

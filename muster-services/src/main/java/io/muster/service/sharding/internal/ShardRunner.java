@@ -186,7 +186,7 @@ final class ShardRunner {
             return false;
         }
         ShardCommand begin = new ShardCommand.Begin(
-                term, shards.layout().count(id.group()), shards.limit().evictsAt(), shards.keepsResults());
+                term, shards.layout().count(id.group()), shards.limit().refusesAt(), shards.keepsResults());
         if (!(shards.call(id, begin, shards.options().withForward(false)) instanceof ShardReply.Done begun)) {
             return false;
         }

@@ -237,6 +237,11 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 .toList();
     }
 
+    /** Returns the limit that leaves room for {@code history} bytes beside all that must stay. */
+    long limitWith(long history) {
+        return usage(0, 0).occupied() + Math.max(history, finished == null ? 0 : finished.roomForFailures());
+    }
+
     long bytesOf(String part) {
         return mounted(part).declared.bytes();
     }

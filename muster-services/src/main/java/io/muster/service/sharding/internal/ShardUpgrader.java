@@ -70,14 +70,21 @@ final class ShardUpgrader {
         followHeap(tenure.id());
     }
 
-    /** Logs a limit that has changed since this leader began, once the shard is near it. */
+    /**
+     * Logs a limit that has changed since this leader began, once the shard is near it. Where the budget is not
+     * enforced, the share bounds only the history, so the limit follows the other rows in steps.
+     */
     private void followHeap(ShardId id) {
-        long wanted = shards.limit().evictsAt();
+        long share = shards.limit().evictsAt();
+        long max = shards.limit().refusesAt();
+        long wanted = share == max ? max : Math.min(max, shards.local(id, state -> state.limitWith(share)));
         long logged = shards.local(id, ShardState::evictsAt);
         long lower = Math.min(wanted, logged);
         if (wanted != logged
+                && (wanted == max || Math.abs(wanted - logged) > share / 8)
                 && shards.bytes(id) >= lower - lower / 8
-                && allConfirm(Levels.WORK_FROM_WRITES, Duration.ZERO)) {
+                && (shards.local(id, ShardState::currentLevel) >= Levels.WORK_FROM_WRITES
+                        || allConfirm(Levels.WORK_FROM_WRITES, Duration.ZERO))) {
             MemberLevels.raise(
                     id.name(),
                     () -> shards.call(

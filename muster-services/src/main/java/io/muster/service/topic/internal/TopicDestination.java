@@ -66,7 +66,7 @@ final class TopicDestination implements Destination {
         }
         TopicCommand.Relay relay = relay(target, events);
         TopicReply reply = topics.fits(relay)
-                ? space.append(target.topic(), relay::within)
+                ? space.append(target.topic(), List.of(events.getFirst().value()), relay::within)
                 : sendInPieces(target, events.getFirst());
         if (reply.kind() == TopicReply.Kind.DONE) {
             refused.remove(target);
@@ -109,7 +109,10 @@ final class TopicDestination implements Destination {
         }
         TopicReply reply = TopicReply.DONE;
         for (int at = 0; at < size && reply.kind() == TopicReply.Kind.DONE; at += room) {
-            reply = space.append(target.topic(), piece(target, event, at, Math.min(size, at + room))::within);
+            reply = space.append(
+                    target.topic(),
+                    List.of(event.value()),
+                    piece(target, event, at, Math.min(size, at + room))::within);
         }
         return reply;
     }

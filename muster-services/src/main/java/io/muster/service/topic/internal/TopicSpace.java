@@ -9,7 +9,12 @@ import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
 import io.muster.service.internal.SizeLimit;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.topic.Retention;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
@@ -17,19 +22,40 @@ import java.util.function.LongFunction;
  * heaps trim and refuse alike. This class is thread-safe.
  */
 final class TopicSpace {
+    /** The name and type of an empty topic that exists only during {@link #removeHandled}. */
+    private static final String SCRATCH = "muster/eviction";
+
     private final ServiceGroup<TopicCommand, TopicReply> group;
     private final TopicTables tables;
     private final SizeLimit limit;
-    private final ServiceQuery<String, Long> others;
+    private final ServiceQuery<String, Usage> usage;
+    private final ServiceQuery<String, Boolean> anyHandled;
+    private final ServiceQuery<String, Spares> spare;
     private final ServiceQuery<Need, Long> wait;
 
+    /** The bytes that a client may publish before it asks for the usage again. */
+    private final AtomicLong credit = new AtomicLong();
+
     record Need(String topic, long bytes) {}
+
+    /** The space as one topic sees it. Its retention lets it take {@code growth} more bytes. */
+    record Usage(long total, long others, long growth, boolean trims, boolean consumed) {
+        /** Stands in for the answer of an older or absent leader, and leads to the fixed limit. */
+        static final Usage UNKNOWN = new Usage(0, 0, 0, true, true);
+    }
+
+    /** The history that a topic holds beyond its reserve. */
+    record Spare(String topic, String type, long bytes) {}
+
+    record Spares(List<Spare> topics) {}
 
     TopicSpace(ServiceGroup<TopicCommand, TopicReply> group, TopicTables tables) {
         this.group = group;
         this.tables = tables;
         this.limit = new SizeLimit(group.node(), HeapBudget.Share.TOPICS, ServiceKeys.TOPICS_MAX_BYTES, 1);
-        this.others = ServiceQuery.declare(group, "others", String.class, Long.class, this::bytesBeside);
+        this.usage = ServiceQuery.declare(group, "usage", String.class, Usage.class, this::usageOf);
+        this.anyHandled = ServiceQuery.declare(group, "handled", String.class, Boolean.class, topic -> hasHandled());
+        this.spare = ServiceQuery.declare(group, "spare", String.class, Spares.class, this::sparesBeside);
         this.wait = ServiceQuery.declare(group, "wait", Need.class, Long.class, this::millisUntilRoom);
     }
 
@@ -40,7 +66,7 @@ final class TopicSpace {
 
     /** Publishes messages, and returns the offset of the first. */
     long publish(String topic, String type, List<Bytes> values) {
-        TopicReply reply = append(topic, max -> new TopicCommand.Publish(topic, type, values, max));
+        TopicReply reply = append(topic, values, max -> new TopicCommand.Publish(topic, type, values, max));
         if (reply.kind() == TopicReply.Kind.FULL) {
             long millis = wait.peek(new Need(topic, size(values))).orElse(0L);
             throw new OverloadedException(reply.text(), Driver.IDLE.plusMillis(millis), null);
@@ -55,11 +81,13 @@ final class TopicSpace {
     TopicReply publishOnce(StoredPublication message, String key) {
         List<Bytes> values = List.of(message.value());
         long size = size(values);
-        if (limit.evictsAt() < limit.ceiling() && tables.bytes() + size > limit.evictsAt()) {
-            TopicReply room = append(
+        if (limit.evictsAt() < limit.ceiling()
+                && (group.onClient() ? !isAmple(size) : tables.bytes() + size > limit.evictsAt())) {
+            TopicReply room = appendNearLimit(
                     message.topic(),
+                    size,
                     max -> new TopicCommand.Publish(message.topic(), message.type(), List.of(), max - size));
-            if (room.kind() == TopicReply.Kind.FULL && limit.refusesAt() < limit.ceiling()) {
+            if (room.kind() == TopicReply.Kind.FULL && isBinding()) {
                 // A returned refusal would make the caller change its key, although an earlier attempt may have
                 // succeeded.
                 room.orThrow();
@@ -70,19 +98,131 @@ final class TopicSpace {
                 group.options().withIdempotencyKey(key));
     }
 
-    /** Writes a command under the limit that evicts. If that is refused, tries the highest that it may use. */
-    TopicReply append(String topic, LongFunction<TopicCommand> command) {
-        long low = limit.evictsAt();
-        TopicReply reply = group.call(command.apply(low));
-        if (reply.kind() != TopicReply.Kind.FULL || !limit.isDerived()) {
-            return reply;
-        }
-        long high = allowed(bytesBesideNow(topic));
-        return high > low ? group.call(command.apply(high)) : reply;
+    /** Writes a command that needs room for {@code values}. Evicts history for them, and otherwise refuses. */
+    TopicReply append(String topic, List<Bytes> values, LongFunction<TopicCommand> command) {
+        long size = size(values);
+        return isAmple(size) ? group.call(command.apply(ceiling())) : appendNearLimit(topic, size, command);
     }
 
-    private long bytesBesideNow(String topic) {
-        return group.onClient() ? others.peek(topic).orElse(0L) : others.get(topic);
+    private boolean isAmple(long size) {
+        return !limit.isDerived()
+                || (group.onClient()
+                        ? credit.addAndGet(-size) >= 0
+                        : tables.bytes() + size <= limit.evictsAt() / 4 * 3);
+    }
+
+    private TopicReply appendNearLimit(String topic, long size, LongFunction<TopicCommand> command) {
+        long low = limit.evictsAt();
+        Usage seen = usageNow(topic);
+        credit.set((low - seen.total()) / 16);
+        if (seen.total() + size > low && seen.trims() && !mayTrim(seen)) {
+            return appendUntrimmed(topic, size, command);
+        }
+        if (seen.trims()) {
+            TopicReply reply = group.call(command.apply(mayTrim(seen) ? allowed(seen.others()) : ceiling()));
+            return reply.kind() == TopicReply.Kind.FULL && mayTrim(seen) ? appendAgain(topic, size, command) : reply;
+        }
+        TopicReply reply = group.call(command.apply(low));
+        return reply.kind() == TopicReply.Kind.FULL ? appendAgain(topic, size, command) : reply;
+    }
+
+    /** Returns whether the share may trim a topic's oldest messages, because nobody waits for them. */
+    private boolean mayTrim(Usage seen) {
+        return isBinding() && !seen.consumed();
+    }
+
+    private boolean isBinding() {
+        return limit.refusesAt() < ceiling();
+    }
+
+    private TopicReply appendAgain(String topic, long size, LongFunction<TopicCommand> command) {
+        return group.call(command.apply(allowed(trimOthers(topic, size).others())));
+    }
+
+    /** Checks the share before the write, because apply would meet it by dropping unhandled messages. */
+    private TopicReply appendUntrimmed(String topic, long size, LongFunction<TopicCommand> command) {
+        if (anyHandled.peek(topic).orElse(false)) {
+            removeHandled();
+        }
+        if (isBinding()) {
+            Usage seen = trimOthers(topic, size);
+            long max = allowed(seen.others());
+            // At its own retention, a topic no longer grows.
+            if (seen.total() + size > max && size <= seen.growth()) {
+                return TopicReply.refused(TopicReply.Kind.FULL, "muster.topics.max-bytes (" + max + " bytes)");
+            }
+        }
+        return group.call(command.apply(ceiling()));
+    }
+
+    /**
+     * Removes exactly the handled messages of all topics. A publication without room does so for every topic but its
+     * own, also on older members, which a new command would exclude.
+     */
+    private void removeHandled() {
+        if (group.call(new TopicCommand.Publish(SCRATCH, SCRATCH, List.of(), -1))
+                        .kind()
+                == TopicReply.Kind.FULL) {
+            var unused = group.call(new TopicCommand.Delete(SCRATCH));
+        }
+    }
+
+    /** Takes room from the other trimming topics that have no consumer, and returns the usage after that. */
+    private Usage trimOthers(String topic, long size) {
+        long low = limit.evictsAt();
+        Usage seen = usageNow(topic);
+        if (isBinding() && seen.total() + size > low) {
+            for (Spare each : spare.peek(topic).map(Spares::topics).orElse(List.of())) {
+                // Frees a little more, so that the next publications need only one write.
+                long target = Math.max(low - low / 16 - size, seen.total() - each.bytes());
+                var unused = group.call(new TopicCommand.Publish(each.topic(), each.type(), List.of(), target));
+                seen = usageNow(topic);
+            }
+        }
+        return seen;
+    }
+
+    private Usage usageNow(String topic) {
+        return group.onClient() ? usage.peek(topic).orElse(Usage.UNKNOWN) : usage.get(topic);
+    }
+
+    private Usage usageOf(String name) {
+        TopicTables.Topic topic = tables.topics.find(name);
+        return new Usage(
+                tables.bytes(),
+                bytesBeside(name),
+                topic == null ? 0 : topic.retention().maxBytes() - topic.bytes(),
+                topic != null && trims(topic),
+                !tables.consumers(name).isEmpty());
+    }
+
+    private static boolean trims(TopicTables.Topic topic) {
+        return topic.retention().policy() == Retention.Policy.TRIM;
+    }
+
+    private boolean hasHandled() {
+        for (String name : tables.topicsWithConsumers()) {
+            if (Collections.min(tables.consumers(name).values())
+                    > tables.topics.require(name).first()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Spares sparesBeside(String except) {
+        List<Spare> found = new ArrayList<>();
+        long reserve = limit.refusesAt() / 8;
+        tables.topics.rows().forEach((name, topic) -> {
+            if (topic.bytes() > reserve
+                    && trims(topic)
+                    && !name.equals(except)
+                    && tables.consumers(name).isEmpty()) {
+                found.add(new Spare(name, topic.type(), topic.bytes() - reserve));
+            }
+        });
+        found.sort(Comparator.comparingLong(Spare::bytes).reversed());
+        return new Spares(found);
     }
 
     /** Returns the limit that leaves a topic an eighth of the room, so that a stalled one cannot shut it out. */

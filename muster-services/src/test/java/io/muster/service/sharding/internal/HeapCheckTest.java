@@ -16,6 +16,7 @@ class HeapCheckTest {
     @Test
     void theWarningNamesTheKeysIfFullShardsAndKeysExceedTheHeap() {
         String text = warning(717, Map.of());
+        assertTrue(text.contains("muster.limits.heap"), text);
 
         assertTrue(
                 text.matches("MUSTER-0995.*muster.shard.max-bytes.* 564 MiB.*muster.idempotency.max-bytes. 179 MiB.*"),

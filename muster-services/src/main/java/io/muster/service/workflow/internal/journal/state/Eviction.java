@@ -80,6 +80,11 @@ final class Eviction implements FinishedWork {
     }
 
     @Override
+    public long roomForFailures() {
+        return closed.sizes.roomForFailures();
+    }
+
+    @Override
     public boolean evict(long now, boolean keepsResults) {
         return dropJournal(lane -> lane.rank() == Terms.Rank.UNKEYED || lane.rank() == Terms.Rank.KEYED)
                 || (closed.sizes.oldFailuresAbound() && evictOldest(Terms.Rank.OLD_FAILURE, now))
