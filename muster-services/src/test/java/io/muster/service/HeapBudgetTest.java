@@ -20,8 +20,10 @@ import io.muster.node.backup.format.BackupOptions;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.service.job.JobOptions;
+import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.Retention;
+import io.muster.service.topic.SubscriberOptions;
 import io.muster.service.topic.internal.StoredPublication;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.service.workflow.StartOptions;
@@ -138,6 +140,23 @@ class HeapBudgetTest {
     @AfterEach
     void close() {
         sim.close();
+    }
+
+    @Test
+    void aStalledSubscriberHoldsLessInASmallHeap() {
+        heaps.put("n2", "1GiB");
+        start();
+        var small =
+                services.get("n3").topics().transientTopic("news", String.class).receiver(SubscriberOptions.DEFAULT);
+        var large =
+                services.get("n2").topics().transientTopic("news", String.class).receiver(SubscriberOptions.DEFAULT);
+        for (int i = 0; i < 60; i++) {
+            n1().topics().transientTopic("news", String.class).publish(LARGE);
+            sim.runFor(Duration.ofMillis(20));
+        }
+
+        assertEquals(CloseReason.TOO_SLOW, small.closed().toCompletableFuture().getNow(null));
+        assertEquals(LARGE, large.tryReceive().orElseThrow());
     }
 
     private Services n1() {

@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChangeSource
         implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable, WorkSource {
-    static final long OUTBOX_BYTES_MAX = 32L << 20;
 
     private static final int WITH_OUTBOX = 0xC1;
 
@@ -131,7 +130,7 @@ public final class ChangeSource
 
     @Override
     public boolean isBacklogFull() {
-        return outbox.workBytes() > WriteScope.BYTES_MAX;
+        return outbox.workBytes() > outbox.bytesMax();
     }
 
     /** Starts to deliver the jobs and workflows, and returns the action that stops it. */
@@ -177,7 +176,7 @@ public final class ChangeSource
     /** Refuses new writes while the outbox is full, because dropping events would leave a gap. */
     @Override
     public @Nullable String fault(byte[] command) {
-        if (!feeds.isEmpty() && outbox.bytes() > OUTBOX_BYTES_MAX) {
+        if (!feeds.isEmpty() && outbox.bytes() > outbox.bytesMax()) {
             throw new OverloadedException(
                     "the events that wait for their topics "
                             + outbox.targets().stream()

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.WriteScope;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * So the outboxes differ and are no part of the digest, but each one holds all that its destination lacks.
  */
 final class EventOutbox {
+    private static final long BYTES_MAX = 32L << 20;
+
+    private volatile long bytesMax = BYTES_MAX;
+
     private static final int BATCH_BYTES = 128 << 10;
     private static final TypeCodec<Saved> CODEC = ServiceCodecs.of(Saved.class);
 
@@ -147,5 +152,14 @@ final class EventOutbox {
         bytes = 0;
         workBytes = 0;
         all.forEach(saved -> add(saved.target, saved.event));
+    }
+
+    /** Returns the size of the events, and that of the work, beyond which writes are refused. Apply never reads it. */
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    void limitBy(HeapBudget heap) {
+        bytesMax = heap.buffer(BYTES_MAX);
     }
 }

@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.stalls.Stalls;
@@ -33,6 +34,7 @@ final class EventRelay {
         this.node = node;
         this.group = group;
         this.outbox = outbox;
+        outbox.limitBy(HeapBudget.of(node));
         this.destination = destination;
         this.stalls = stalls;
         this.driver = new Driver(node.host(), "muster-relay-" + group.name());

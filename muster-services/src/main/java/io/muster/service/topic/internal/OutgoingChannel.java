@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Bytes;
 import io.muster.service.topic.ChannelStatus;
 import io.muster.service.topic.CloseReason;
@@ -20,6 +21,7 @@ final class OutgoingChannel {
     private static final int BYTES_MAX = 8 << 20;
 
     private final long subscriber;
+    private final long bytesMax;
     private final ChannelMeter meter;
     private final ProducerOptions options;
     private final ArrayDeque<ChannelExchange.Item> buffer = new ArrayDeque<>();
@@ -42,6 +44,7 @@ final class OutgoingChannel {
     OutgoingChannel(MusterNode node, long subscriber, ProducerOptions options) {
         this.subscriber = subscriber;
         this.options = options;
+        this.bytesMax = HeapBudget.of(node).buffer(BYTES_MAX);
         this.meter = new ChannelMeter(node, ChannelStatus.Direction.OUTGOING);
     }
 
@@ -65,12 +68,12 @@ final class OutgoingChannel {
     }
 
     boolean isFull() {
-        return buffer.size() >= options.buffer() || bytes >= BYTES_MAX;
+        return buffer.size() >= options.buffer() || bytes >= bytesMax;
     }
 
     /** Returns whether the buffer holds twice its limit in bytes. Only {@code publish} adds to a full buffer. */
     boolean isOverflowing() {
-        return bytes >= 2 * BYTES_MAX;
+        return bytes >= 2 * bytesMax;
     }
 
     boolean isTooSlow() {

@@ -3,6 +3,7 @@ package io.muster.service.topic.internal;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
@@ -60,6 +61,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     private final TransientHub hub;
     private final Host host;
     private final long id;
+    private final long bytesMax;
     private final String topic;
     private final AtomicLong unreadable = new AtomicLong();
     private final MessageType<T> type;
@@ -90,6 +92,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
             SubscriberOptions options,
             @Nullable MessageHandler<T> handler) {
         this.hub = hub;
+        this.bytesMax = HeapBudget.of(hub.node()).buffer(BYTES_MAX);
         this.host = hub.node().host();
         this.id = hub.incarnation() + hub.nextNumber();
         this.topic = topic;
@@ -131,7 +134,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
 
     private synchronized boolean enqueue(@Nullable String from, Message message) {
         if (ended != null
-                || bytes > BYTES_MAX
+                || bytes > bytesMax
                 || (published >= options.buffer() && host.nanoTime() - waiting.getFirst().since >= LAG_NANOS)) {
             return false;
         }
@@ -229,7 +232,7 @@ final class TransientSubscriber<T> implements TopicReceiver<T> {
     }
 
     private int free() {
-        return bytes >= BYTES_MAX / 2 ? 0 : Math.max(0, options.buffer() - waiting.size());
+        return bytes >= bytesMax / 2 ? 0 : Math.max(0, options.buffer() - waiting.size());
     }
 
     private void terminate(String node, CloseReason reason) {
