@@ -17,6 +17,7 @@ import io.muster.codec.state.ObjectState;
 import io.muster.codec.type.ZonedTimes;
 import io.muster.codec.view.Excerpt;
 import io.muster.codec.view.JsonValues;
+import io.muster.codec.view.JsonWrite;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.release.ApplicationBuild;
@@ -30,6 +31,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -263,8 +265,19 @@ public final class TypedStateMachine
     @Override
     public List<StateObject> stateObjects() {
         return state instanceof MachineState.ByFields saved
-                ? List.of(new StateObject(machine.getClass().getSimpleName(), saved.fields(), machine))
+                ? List.of(new StateObject(machine.getClass().getSimpleName(), saved.fields(), machine, this::writes))
                 : List.of();
+    }
+
+    private List<JsonWrite> writes() {
+        return List.of(new JsonWrite(
+                "apply",
+                List.of(new JsonWrite.Parameter("command", commands, false)),
+                arguments -> encode(Optional.ofNullable(arguments.getFirst())
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the parameter command is null. Give a command"))),
+                results.values(),
+                (outcome, index) -> results.open(outcome)));
     }
 
     @Override

@@ -286,6 +286,11 @@ public final class ClassFile {
         return body;
     }
 
+    @Nullable
+    Code code(String nameAndDescriptor) {
+        return codes.get(nameAndDescriptor);
+    }
+
     long checksum() {
         CRC32C sum = new CRC32C();
         sum.update(in.array());

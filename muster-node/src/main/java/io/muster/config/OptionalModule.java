@@ -16,7 +16,8 @@ enum OptionalModule {
     SERVICES("io.muster.service.internal.config.ServiceKeys", """
             shutdown.grace=15s cluster.external-name problems.stuck-after=45s
             management.admin-token management.monitor-token management.changes-per-minute=120
-            management.reads-per-minute=0 management.tokens-file management.jwt.keys management.jwt.issuer
+            management.reads-per-minute=0 management.allow-writes=false management.allow-unmasked=false
+            management.tokens-file management.jwt.keys management.jwt.issuer
             management.jwt.audience management.jwt.roles-claim=groups management.jwt.max-lifetime=24h
             alerts.webhook-url alerts.webhook-token alerts.events alerts.attempts=10 backup.target-timeout=1h
             backup.cron backup.directory backup.keep=7 lease.ttl collections.max-bytes=128MiB

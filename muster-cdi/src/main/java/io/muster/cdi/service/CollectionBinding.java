@@ -8,6 +8,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.CollectionTypes;
+import io.muster.service.collection.internal.DataModule;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.builds.StoredName.Kind;
 import jakarta.inject.Named;
@@ -84,6 +85,13 @@ final class CollectionBinding implements ServiceBinding {
             inspection
                     .problems()
                     .error(DeploymentErrors.COLLECTION_DECLARATION, site.where(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public void prepare(Services services, BeanAccess beans) {
+        if (services.runs(Service.COLLECTIONS)) {
+            byName.forEach((name, site) -> ((DataModule) services.collections()).declare(name, site.type()));
         }
     }
 

@@ -36,7 +36,9 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     private static final int DEPTH_MAX = 12;
     private static final int VALUE_COST = 8;
     private static final String OMITTED = "...";
-    private static final String OPAQUE = "(not shown)";
+
+    /** The text in place of a value whose members are unknown, and may be sensitive. */
+    public static final String OPAQUE = "(not shown)";
 
     private final int limit;
     private final int textMax;

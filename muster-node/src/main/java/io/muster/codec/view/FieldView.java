@@ -130,7 +130,7 @@ public final class FieldView {
         return new Entry(value instanceof Set ? json : Integer.toString(position), json);
     }
 
-    private Shape<?> inner() {
+    Shape<?> inner() {
         return shape instanceof ArrayShape array ? array.inner() : ((CollectionShape) shape).inner();
     }
 

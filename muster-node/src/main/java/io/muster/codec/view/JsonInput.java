@@ -82,10 +82,13 @@ final class JsonInput {
                 yield made;
             }
             case MapShape map -> entries(map, tree, path);
-            case JsonShape json -> checked(path, () -> json.value(tree));
+            case JsonShape json -> {
+                refuseMasks(new Masks(json.sensitiveMembers()), tree, path);
+                yield checked(path, () -> json.value(tree));
+            }
             case JsonLikeShape any -> withDoubles(tree);
             case ValueCodecShape foreign -> {
-                if (!(tree instanceof String text)) {
+                if (!(tree instanceof String text) || text.equals(Excerpt.OPAQUE)) {
                     throw expected(path, "a string with the bytes of its ValueCodec", tree);
                 }
                 yield checked(path, () -> foreign.codec().decode(UntypedJson.bytes(text)));
@@ -112,6 +115,22 @@ final class JsonInput {
         return tree instanceof BigDecimal number && JsonLibraries.fitsDoubles(number)
                 ? (Object) number.doubleValue()
                 : tree;
+    }
+
+    private static void refuseMasks(Masks masks, @Nullable Object tree, String path) {
+        if (tree instanceof Map<?, ?> map) {
+            masks.hidden(null, map.keySet().stream().map(String::valueOf).toList())
+                    .forEach(name -> refuseMask(map.get(name), path + "." + shown(name)));
+            map.forEach((name, value) -> refuseMasks(masks, value, path + "." + shown(name)));
+        } else if (tree instanceof List<?> list) {
+            list.forEach(element -> refuseMasks(masks, element, path + "[]"));
+        }
+    }
+
+    static void refuseMask(@Nullable Object sensitive, String path) {
+        if (Masks.HIDDEN.equals(sensitive)) {
+            throw new IllegalArgumentException(path + " is the mask of a sensitive value. Give the real value");
+        }
     }
 
     private static Object scalar(Scalar<?> shape, @Nullable Object tree, String path) {
@@ -146,8 +165,8 @@ final class JsonInput {
             String at = path + "." + member.name();
             Shape<?> shape = member.shape();
             if (given.containsKey(member.name())) {
-                if (member.sensitive() && Masks.HIDDEN.equals(given.get(member.name()))) {
-                    throw new IllegalArgumentException(at + " is the mask of a sensitive value. Give the real value");
+                if (member.sensitive()) {
+                    refuseMask(given.get(member.name()), at);
                 }
                 values[i] = value(shape, given.get(member.name()), at);
             } else if (made != null) {

@@ -19,6 +19,24 @@ public final class JsonValues {
 
     private JsonValues() {}
 
+    /** Converts a tree of {@link JsonText} to a value. The message of a refusal begins with {@code path}. */
+    public static @Nullable Object fromTree(TypeCodec<?> codec, @Nullable Object tree, String path) {
+        return JsonInput.value(codec.shape(), tree, path);
+    }
+
+    /** Like {@link #fromTree}, but a key that is no string, number or enum may also be a string with its JSON. */
+    public static @Nullable Object keyFromTree(TypeCodec<?> codec, @Nullable Object tree, String path) {
+        Object parsed = tree;
+        if (tree instanceof String text && !FieldView.isPlain(codec.shape())) {
+            try {
+                parsed = JsonText.parse(text, LinkedHashMap::new);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(path + " must be JSON, as a page shows it: " + e.getMessage(), e);
+            }
+        }
+        return fromTree(codec, parsed, path);
+    }
+
     /**
      * Returns an encoded value as compact JSON, with {@code "***"} in place of each sensitive field's value.
      *

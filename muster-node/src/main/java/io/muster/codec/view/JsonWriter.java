@@ -1,15 +1,20 @@
 package io.muster.codec.view;
 
 import io.muster.codec.msgpack.Packer;
+import io.muster.codec.shape.GraphShape;
+import io.muster.codec.shape.JsonShape;
 import io.muster.codec.shape.Members;
 import io.muster.codec.shape.ObjectShape;
 import io.muster.codec.shape.RecordShape;
 import io.muster.codec.shape.Scalar;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Subclasses;
+import io.muster.codec.shape.ValueCodecShape;
 import io.muster.codec.type.Masks;
+import io.muster.json.Json;
 import io.muster.json.JsonText;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,8 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams live values as JSON, uncut and with sensitive members masked. The elements of an outermost map or collection
- * have a line each. Used by one thread.
+ * Streams live values as JSON, uncut and by default with sensitive members masked. The elements of an outermost map or
+ * collection have a line each. Used by one thread.
  */
 class JsonWriter extends ValueWalk<Writer, IOException> {
     private static final String REPEATED = "(repeated)";
@@ -45,11 +50,28 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     private @Nullable Set<Object> written;
 
     private int depth;
+    private final boolean unmasked;
+    private boolean partial;
 
     /** Creates a writer that begins at a depth, which is 0 for the value of a field. */
     JsonWriter(Writer out, int depth) {
+        this(out, depth, false);
+    }
+
+    JsonWriter(Writer out, int depth, boolean unmasked) {
+        this.unmasked = unmasked;
         this.out = out;
         this.depth = depth;
+    }
+
+    /** Returns whether a placeholder stands for a part of what was written. */
+    final boolean isPartial() {
+        return partial;
+    }
+
+    final Writer placeholder(String text) throws IOException {
+        partial = true;
+        return tree(text);
     }
 
     final int depth() {
@@ -67,7 +89,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
         boolean again = !(shape instanceof Scalar) && !large.isEmpty() && large.contains(value);
         if (again && (repeatsLeft < 0 || depth > Packer.DEPTH_MAX)) {
             values += LARGE;
-            return tree(REPEATED);
+            return placeholder(REPEATED);
         }
         long before = values++;
         repeating += again ? 1 : 0;
@@ -88,10 +110,19 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
 
     @Override
     Writer leaf(Shape<?> shape, Object value) throws IOException {
-        return tree(
-                shape instanceof Scalar
-                        ? JsonScalars.show(value)
-                        : Excerpt.uncut().value(shape, value));
+        return switch (shape) {
+            case Scalar<?> scalar -> tree(JsonScalars.show(value));
+            case ValueCodecShape foreign ->
+                unmasked ? tree(UntypedJson.text(foreign.codec().encode(value))) : placeholder(Excerpt.OPAQUE);
+            case GraphShape graph ->
+                unmasked ? tree(UntypedJson.text(graph.codec().encode(value))) : placeholder(Excerpt.OPAQUE);
+            case JsonShape json when unmasked -> tree(json.tree(value));
+            default -> {
+                partial |= shape instanceof JsonShape json
+                        && !json.sensitiveMembers().isEmpty();
+                yield tree(Excerpt.uncut().value(shape, value));
+            }
+        };
     }
 
     final Writer tree(@Nullable Object tree) throws IOException {
@@ -100,9 +131,14 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
 
     @Override
     Writer variant(Class<?> type, Shape<?> shape, Object value) throws IOException {
-        return shape instanceof RecordShape || shape instanceof ObjectShape
-                ? members(type.getSimpleName(), shape, value)
-                : tree(Excerpt.uncut().variant(type, shape, value));
+        if (shape instanceof RecordShape || shape instanceof ObjectShape) {
+            return members(type.getSimpleName(), shape, value);
+        }
+        StringWriter body = new StringWriter();
+        JsonWriter inner = new JsonWriter(body, depth + 1, unmasked);
+        inner.visit(shape, value);
+        partial |= inner.partial;
+        return tree(JsonView.tagged(type, Json.parseExactly(body.toString())));
     }
 
     @Override
@@ -113,7 +149,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     private Writer members(@Nullable String type, Shape<?> shape, Object value) throws IOException {
         boolean mutable = Subclasses.extensible(shape) != null && !shape.isPlain();
         if (mutable && !enter(value)) {
-            return tree(REPEATED);
+            return placeholder(REPEATED);
         }
         Members members = Subclasses.shownMembers(shape, value);
         out.write('{');
@@ -125,8 +161,8 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
             Members.Member member = members.member(i);
             out.write(i > 0 || type != null ? "," : "");
             name(member.name());
-            if (member.sensitive()) {
-                tree(Masks.HIDDEN);
+            if (member.sensitive() && !unmasked) {
+                placeholder(Masks.HIDDEN);
             } else {
                 nested(member.shape(), member.getter().get(value));
             }

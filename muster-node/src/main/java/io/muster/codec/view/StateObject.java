@@ -3,7 +3,9 @@ package io.muster.codec.view;
 import io.muster.codec.state.ObjectState;
 import io.muster.codec.state.StateField;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * A bean or a state machine, as an administrator sees it. The caller must prevent changes to the instance while it
@@ -12,8 +14,14 @@ import java.util.Map;
  * @param name the name of the bean, or the simple name of the state machine's class
  * @param state the fields that Muster saves
  * @param instance the replica's instance
+ * @param writes lists the writes that an administrator can call; any thread may use it
  */
-public record StateObject(String name, ObjectState state, Object instance) {
+public record StateObject(String name, ObjectState state, Object instance, Supplier<List<JsonWrite>> writes) {
+    /** Creates the view of an object without writes. */
+    public StateObject(String name, ObjectState state, Object instance) {
+        this(name, state, instance, List::of);
+    }
+
     /** Returns the fields by name. If a class and its superclass use one name, the second has its class as a prefix. */
     public Map<String, FieldView> fields() {
         Map<String, FieldView> views = new LinkedHashMap<>();

@@ -48,5 +48,8 @@ public final class Levels {
     /** Shards: a secret, from which the random values of workflows derive. */
     public static final int RUN_SECRETS = 7;
 
+    /** Collections: entries that an administrator puts back. */
+    public static final int PUT_BACK = 7;
+
     private Levels() {}
 }

@@ -314,7 +314,7 @@ public final class BeanStateMachine
     @Override
     public List<StateObject> stateObjects() {
         return beans.stream()
-                .map(bean -> new StateObject(bean.name(), bean.state(), plain.of(bean)))
+                .map(bean -> new StateObject(bean.name(), bean.state(), plain.of(bean), () -> JsonWrites.of(bean)))
                 .toList();
     }
 

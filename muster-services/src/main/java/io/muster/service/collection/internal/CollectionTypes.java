@@ -20,9 +20,12 @@ import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the generic types of collections and builds their codecs. This class is thread-safe. */
 public final class CollectionTypes {
@@ -41,12 +44,27 @@ public final class CollectionTypes {
             Map.entry(ClusterLatch.class, "latch"),
             Map.entry(ClusterBarrier.class, "barrier"));
 
+    /** The types that a stored name identifies even if this node has not opened the collection. */
+    private static final List<Class<?>> SIMPLE =
+            List.of(String.class, Long.class, Integer.class, Double.class, Boolean.class, UUID.class, byte[].class);
+
+    private static final int DECLARED_MAX = 10_000;
+
+    private final Map<String, Supplier<Shape>> declared = new ConcurrentHashMap<>();
     private final Codecs codecs = new Codecs();
     private final WaitingWork waiting;
     private final Map<List<Type>, Shape> shapes = new ConcurrentHashMap<>();
 
-    /** The stored type of a collection, the check of its classes, and the function that makes a view of one. */
-    record Shape(String type, TypeCheck check, Function<DataAccess, ReplicatedObject<?>> view) {}
+    /**
+     * The stored type of a collection, its first and last type argument, the check of its classes, and the function
+     * that makes a view of one.
+     */
+    record Shape(
+            String type,
+            Element<?> first,
+            Element<?> last,
+            TypeCheck check,
+            Function<DataAccess, ReplicatedObject<?>> view) {}
 
     /** Creates an instance that only checks types. */
     public CollectionTypes() {
@@ -70,6 +88,46 @@ public final class CollectionTypes {
         return shape(type).type();
     }
 
+    /** Records the type with which the application uses a name. */
+    void declare(String name, Supplier<Shape> shape) {
+        if (declared.size() < DECLARED_MAX) {
+            declared.put(name, shape);
+        }
+    }
+
+    /** Returns the shape of a collection, or null if this node does not know it. An empty one has no stored type. */
+    @Nullable
+    Shape find(String name, @Nullable String stored) {
+        Supplier<Shape> known = declared.get(name);
+        if (known != null && (stored == null || known.get().type().equals(stored))) {
+            return known.get();
+        }
+        if (stored == null) {
+            return null;
+        }
+        // Classes of different packages can have one stored name, and differ in what is sensitive.
+        List<Shape> matching = shapes.values().stream()
+                .filter(shape -> shape.type().equals(stored))
+                .toList();
+        return matching.size() == 1 ? matching.getFirst() : simple(stored);
+    }
+
+    private @Nullable Shape simple(String stored) {
+        List<String> words = Stream.of(stored.split("[<,>]", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
+        Type[] arguments = words.stream()
+                .flatMap(word ->
+                        SIMPLE.stream().filter(type -> type.getSimpleName().equals(word)))
+                .toArray(Type[]::new);
+        return KINDS.entrySet().stream()
+                .filter(kind ->
+                        arguments.length == words.size() - 1 && kind.getValue().equals(words.getFirst()))
+                .map(kind -> shape(kind.getKey(), arguments))
+                .findFirst()
+                .orElse(null);
+    }
+
     Shape shape(Type type) {
         return shape(
                 Element.rawOf(type),
@@ -90,7 +148,7 @@ public final class CollectionTypes {
         String name = Objects.requireNonNull(KINDS.get(kind));
         if (arguments.length == 0) {
             Element<Long> numbers = new Element<>(codecs, waiting, Long.class, "value");
-            return new Shape(name, numbers.checkWith(numbers), access -> switch (name) {
+            return new Shape(name, numbers, numbers, numbers.checkWith(numbers), access -> switch (name) {
                 case "ids" -> new IdView(access);
                 case "latch" -> new LatchView(access);
                 case "barrier" -> new BarrierView(access);
@@ -114,6 +172,8 @@ public final class CollectionTypes {
 
         return new Shape(
                 name + "<" + (arguments.length == 2 ? first.name() + "," : "") + last.name() + ">",
+                first,
+                last,
                 first.checkWith(last),
                 access -> switch (name) {
                     case "map" -> new MapView<>(new Keys<>(access, first), new Slots<>(access, last));

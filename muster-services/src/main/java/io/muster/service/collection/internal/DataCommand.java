@@ -72,6 +72,17 @@ sealed interface DataCommand {
 
     record PutAll(String name, String type, List<Bytes> keys, List<Bytes> values) implements MapWrite {}
 
+    /**
+     * Puts entries, and replies only with their number, so that no old value is kept for a retry.
+     *
+     * @param deadlines for each entry, the log time in epoch milliseconds at which it expires, or 0
+     * @param overwrite whether a present entry is replaced
+     */
+    @Added(level = Levels.PUT_BACK)
+    record PutBack(
+            String name, String type, List<Bytes> keys, List<Bytes> values, List<Long> deadlines, boolean overwrite)
+            implements Typed {}
+
     record Clear(String name, String type) implements Typed {}
 
     record Add(String name, String type, long delta) implements Typed {}

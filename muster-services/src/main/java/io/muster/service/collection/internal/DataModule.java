@@ -17,6 +17,7 @@ import io.muster.service.collection.ReplicatedPriorityQueue;
 import io.muster.service.collection.ReplicatedQueue;
 import io.muster.service.collection.ReplicatedRef;
 import io.muster.service.collection.ReplicatedSet;
+import io.muster.service.internal.LogClock;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
@@ -27,6 +28,8 @@ import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.spi.CommandHandler;
 import java.lang.reflect.Type;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -123,21 +126,63 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
         running().unsubscribe().run();
     }
 
+    /** Records the type of a collection that the application may open later, so that operators can see its values. */
+    public void declare(String name, Type type) {
+        types.declare(name, () -> types.shape(type));
+    }
+
+    /** Runs a query on this node's replica, while no command is applied. */
+    public <T> T inspect(Consistency level, Duration timeout, Function<CollectionContents, T> query) {
+        return running()
+                .group()
+                .group()
+                .read(
+                        level,
+                        timeout,
+                        () -> query.apply(
+                                contentsOf(this, LogClock.now(running().group().host()))));
+    }
+
+    /**
+     * Returns the contents of a module that need not run, read with the classes and the claims of this one.
+     *
+     * @param now the log time at which entries count as expired
+     */
+    public CollectionContents contentsOf(DataModule other, Instant now) {
+        return new CollectionContents(other.state.table(), types, now, name -> {
+            running().guard().check(name);
+            running().guard().require(name, other.state.restrictions().of(name));
+        });
+    }
+
+    /** Returns an administrator's access to the entries of a map or set. */
+    public MapCorrection correct(String name) {
+        CollectionTypes.Shape shape = running()
+                .group()
+                .read(() -> Optional.ofNullable(types.find(name, state.table().type(name))))
+                .orElseThrow(() -> CollectionContents.unknownClasses(name));
+        return new MapCorrection(access(name, shape), shape);
+    }
+
+    private DataAccess access(String name, CollectionTypes.Shape shape) {
+        return new DataAccess(
+                running().group(),
+                state.table(),
+                running().reads(),
+                running().waiters(),
+                running().guard(),
+                running().space(),
+                Names.check("collection", name),
+                shape.type(),
+                shape.check().of(name, shape.type()),
+                Consistency.LINEARIZABLE,
+                true,
+                DataAccess.UNBOUNDED);
+    }
+
     private ReplicatedObject<?> view(String name, CollectionTypes.Shape shape) {
-        ReplicatedObject<?> view = shape.view()
-                .apply(new DataAccess(
-                        running().group(),
-                        state.table(),
-                        running().reads(),
-                        running().waiters(),
-                        running().guard(),
-                        running().space(),
-                        Names.check("collection", name),
-                        shape.type(),
-                        shape.check().of(name, shape.type()),
-                        Consistency.LINEARIZABLE,
-                        true,
-                        DataAccess.UNBOUNDED));
+        ReplicatedObject<?> view = shape.view().apply(access(name, shape));
+        types.declare(name, () -> shape);
         if (!running().group().onClient()) {
             running().gauges().add(view);
         }

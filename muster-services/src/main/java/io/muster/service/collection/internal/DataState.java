@@ -45,7 +45,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level() {
-        return Levels.TIME_OF_DAY;
+        return Levels.PUT_BACK;
     }
 
     @Override
@@ -82,6 +82,7 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
             case DataCommand.Put put -> displaced(Bytes.EMPTY, table.put(put, put.key(), put.value(), 0, context));
             case DataCommand.Update update -> update(update, context);
             case DataCommand.PutAll all -> putAll(all, context);
+            case DataCommand.PutBack back -> putBack(back, context);
             case DataCommand.Add add -> add(add, context);
             case DataCommand.Clear clear -> table.removeAll(clear.name(), table.keys(clear.name()), context);
             case DataCommand.Delete delete -> table.removeAll(delete.name(), table.keys(delete.name()), context);
@@ -146,6 +147,24 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
         DataReply reply = execute(bounded.write(), context);
         table.evict(bounded.name(), bounded.maxSize(), context);
         return reply;
+    }
+
+    private DataReply putBack(DataCommand.PutBack back, ApplyContext context) {
+        long now = context.time().toEpochMilli();
+        long written = 0;
+        int count = Math.min(
+                back.keys().size(),
+                Math.min(back.values().size(), back.deadlines().size()));
+        for (int i = 0; i < count; i++) {
+            Bytes key = back.keys().get(i);
+            long deadline = back.deadlines().get(i);
+            boolean free = back.overwrite() || table.find(back.name(), key) == null;
+            if (free && (deadline == 0 || deadline > now)) {
+                table.put(back, key, back.values().get(i), deadline == 0 ? 0 : deadline - now, context);
+                written++;
+            }
+        }
+        return new DataReply.Count(written);
     }
 
     private DataReply putAll(DataCommand.PutAll all, ApplyContext context) {

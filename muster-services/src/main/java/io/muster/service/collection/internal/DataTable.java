@@ -182,6 +182,25 @@ final class DataTable {
         return redelivery;
     }
 
+    /** Returns the names of the collections that have entries, in order. */
+    List<String> names() {
+        return contents.keySet().stream().sorted().toList();
+    }
+
+    /** Returns the stored type of a collection, or null if it is empty. */
+    @Nullable
+    String type(String name) {
+        Header header = headers.find(name);
+        return header == null ? null : header.type();
+    }
+
+    /** Returns the log time in epoch milliseconds at which an entry expires, or 0. */
+    long deadline(String name, Bytes key) {
+        return expiry.size() == 0
+                ? 0
+                : expiry.due(new EntryId(name, key)).map(Instant::toEpochMilli).orElse(0L);
+    }
+
     void watch(String name, int change) {
         watched.merge(name, change, (count, more) -> count + more == 0 ? null : count + more);
     }

@@ -87,6 +87,10 @@ final class Element<T> {
         }
     }
 
+    TypeCodec<T> codec() {
+        return codec;
+    }
+
     String name() {
         return name;
     }

@@ -26,7 +26,7 @@ record MultimapView<K, V>(DataAccess access, Keys<K> keys, Keys<V> values)
                 new Keys<>(access, values, DataQuery.Entry::value));
     }
 
-    private static Bytes keyOf(Bytes pair, Bytes value) {
+    static Bytes keyOf(Bytes pair, Bytes value) {
         // Tolerates an entry of another kind of collection, whose key may be shorter than its value. The operation that
         // follows reports the wrong type.
         return Bytes.of(Arrays.copyOf(pair.array(), Math.max(0, pair.size() - value.size())));

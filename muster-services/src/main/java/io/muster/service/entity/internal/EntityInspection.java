@@ -3,7 +3,6 @@ package io.muster.service.entity.internal;
 import io.muster.Consistency;
 import io.muster.ServiceException;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.view.Excerpt;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.entity.ClusterEntities;
@@ -69,12 +68,9 @@ public final class EntityInspection {
      * Formats a state as JSON. This needs the state's class, because only the class tells which values are sensitive.
      */
     private String json(String type, Bytes state) {
-        for (TypeCodec<Object> codec : registry.stateCodecs(type)) {
-            try {
-                return Excerpt.ofCommand(codec, codec.decode(state.array()));
-            } catch (MalformedValueException e) {
-                // The state was saved as another class, so the next codec is tried.
-            }
+        TypeCodec<Object> codec = new StateClasses(registry, type).codecOf(state);
+        if (codec != null) {
+            return Excerpt.ofCommand(codec, codec.decode(state.array()));
         }
         throw new ServiceException(
                 ServiceCodes.ENTITY_CODE_ABSENT,

@@ -55,6 +55,8 @@ public final class EntityModule implements ServiceModule, ProblemSource {
         client.serve(InboxQueries.STATES);
         client.serve(InboxQueries.STATE);
         client.serve(InboxQueries.COUNTS);
+        client.serve(EntityLines.EXTENT);
+        client.serve(EntityLines.SLICE);
         EntityRegistry registry = new EntityRegistry(contexts, shards.waiting());
         EntityService started = new EntityService(client, registry);
         service = started;

@@ -52,6 +52,14 @@ public final class ServiceKeys implements ModuleKeys {
             .byDefault("0")
             .describe("Maximum rate of reads through the management API of one node; 0 for no limit.");
 
+    public static final ConfigKey<Boolean> MANAGEMENT_ALLOW_WRITES = KEYS.flag("muster.management.allow-writes")
+            .byDefault("false")
+            .describe("Whether an administrator may [call writes and change maps](data.md#call-a-write) on this node.");
+
+    public static final ConfigKey<Boolean> MANAGEMENT_ALLOW_UNMASKED = KEYS.flag("muster.management.allow-unmasked")
+            .byDefault("false")
+            .describe("Whether an administrator may [export](data.md#export) `@Sensitive` values from this node.");
+
     public static final ConfigKey<Optional<Path>> MANAGEMENT_TOKENS_FILE = KEYS.path("muster.management.tokens-file")
             .optional()
             .describe("File of [tokens and revocations](management.md#a-tokens-file), reloaded without a restart.");

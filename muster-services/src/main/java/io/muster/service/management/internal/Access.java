@@ -12,6 +12,7 @@ import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemSource;
+import io.muster.spi.ConfigKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -209,6 +210,14 @@ final class Access implements ProblemSource {
                                             "it " + (grant.expiry().isAfter(now) ? "expires" : "expired") + " at "
                                                     + grant.expiry())))
                     .toList());
+        }
+    }
+
+    /** Refuses a request for a feature that bypasses the application's guards, unless its key enables it. */
+    static void requireEnabled(MusterNode node, ConfigKey<Boolean> key, String feature) {
+        if (!node.config().get(key)) {
+            throw new Rejection(
+                    403, feature + " are off on node '" + node.id() + "': start it with " + key.name() + "=true");
         }
     }
 

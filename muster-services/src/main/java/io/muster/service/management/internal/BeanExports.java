@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,8 @@ final class BeanExports {
     /** The time without progress after which an export gives way to a new one. */
     static final Duration STALL = Duration.ofMinutes(1);
 
+    static final String LINES = "application/x-ndjson";
+
     private final Host host;
     private final @Nullable Path directory;
     private final AtomicReference<@Nullable Download> current = new AtomicReference<>();
@@ -36,15 +39,7 @@ final class BeanExports {
 
     /** Captures a bean, which must not change meanwhile, and returns the response that streams it. */
     ApiResponse capture(StateObject bean, String group, long index, long deadline) {
-        Download download = new Download(new ExportSpool(directory, () -> host.nanoTime() - deadline > 0), deadline);
-        Download other = current.get();
-        if ((other != null && host.nanoTime() - other.activeAt < STALL.toNanos())
-                || !current.compareAndSet(other, download)) {
-            throw new Rejection(429, "this node is already sending an export: wait for its end, or ask another node");
-        }
-        if (other != null) {
-            other.end();
-        }
+        Download download = begin(deadline);
         boolean captured = false;
         try {
             JsonExport fields = JsonExport.capture(bean, download.spool);
@@ -65,7 +60,40 @@ final class BeanExports {
         }
     }
 
-    private static ServiceException failed(StateObject bean, String why) {
+    /**
+     * Lets {@code content} capture the parts of an export, and returns the response that streams them as JSON Lines.
+     */
+    ApiResponse lines(boolean unmasked, Duration timeout, Consumer<DataExport> content) {
+        Download download = begin(host.nanoTime() + timeout.toNanos());
+        boolean captured = false;
+        try {
+            DataExport export = new DataExport(download.spool, unmasked);
+            content.accept(export);
+            download.activeAt = host.nanoTime();
+            captured = true;
+            return ApiResponse.of(200, LINES, out -> download.send(export, out))
+                    .with("Content-Disposition", "attachment; filename=\"export.jsonl\"");
+        } finally {
+            if (!captured) {
+                download.end();
+            }
+        }
+    }
+
+    private Download begin(long deadline) {
+        Download download = new Download(new ExportSpool(directory, () -> host.nanoTime() - deadline > 0), deadline);
+        Download other = current.get();
+        if ((other != null && host.nanoTime() - other.activeAt < STALL.toNanos())
+                || !current.compareAndSet(other, download)) {
+            throw new Rejection(429, "this node is already sending an export: wait for its end, or ask another node");
+        }
+        if (other != null) {
+            other.end();
+        }
+        return download;
+    }
+
+    static ServiceException failed(StateObject bean, String why) {
         return new ServiceException(
                 NodeCodes.BEAN_NOT_EXPORTED,
                 ServiceException.Reason.CONFLICT,
@@ -91,6 +119,16 @@ final class BeanExports {
             }
             // Write the last line after end(), so that a client that has it can begin the next export at once.
             out.write("\n}\n".getBytes(StandardCharsets.UTF_8));
+        }
+
+        void send(DataExport export, OutputStream out) throws IOException {
+            String last;
+            try {
+                last = export.send(watched(out));
+            } finally {
+                end();
+            }
+            out.write(last.getBytes(StandardCharsets.UTF_8));
         }
 
         private OutputStream watched(OutputStream out) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ public final class SavedStates {
 
     /** The size of an entity's state. */
     public record Size(Address of, int bytes) {}
+
+    /** The state of an entity. */
+    public record State(Address of, Bytes bytes) {}
 
     SavedStates(PartTables tables) {
         states = tables.table("states", Address.class, Bytes.class, SavedStates::weight);
@@ -105,6 +109,13 @@ public final class SavedStates {
     /** Returns whether a method may free space, as far as its calls since the shard became full have shown. */
     public boolean mayFree(String type, String method, long now) {
         return barredUntil(new Method(type, method)) <= now;
+    }
+
+    /** Returns the states of one type, or of all for the empty string, in no order. */
+    public Stream<State> ofType(String type) {
+        return states.rows().entrySet().stream()
+                .filter(row -> type.isEmpty() || row.getKey().type().equals(type))
+                .map(row -> new State(row.getKey(), row.getValue()));
     }
 
     /** Returns the largest states. */

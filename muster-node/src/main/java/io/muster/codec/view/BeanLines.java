@@ -1,0 +1,113 @@
+package io.muster.codec.view;
+
+import io.muster.LargeMap;
+import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.shape.ArrayShape;
+import io.muster.codec.shape.CollectionShape;
+import io.muster.codec.shape.MapShape;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.type.Masks;
+import io.muster.codec.type.Pairs;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The entries of a bean at one moment, with the keys of a {@link FieldView}. Like {@link JsonExport}, it holds only
+ * references to immutable elements, and writes everything else at once.
+ */
+public final class BeanLines implements JsonLines.Part {
+    private final List<JsonLines.Part> deferred = new ArrayList<>();
+    private long size;
+
+    private BeanLines() {}
+
+    /** Captures a bean, which must not change meanwhile. {@code spool} receives the lines that cannot be deferred. */
+    public static BeanLines capture(StateObject bean, String group, JsonLines spool) throws IOException {
+        BeanLines lines = new BeanLines();
+        for (Map.Entry<String, FieldView> field : bean.fields().entrySet()) {
+            String source = String.join(
+                    ",",
+                    JsonLines.source("bean", bean.name()),
+                    JsonLines.source("group", group),
+                    JsonLines.source("field", field.getKey()));
+            try {
+                lines.add(source, field.getValue(), spool);
+            } catch (NotEncodableException e) {
+                throw NotEncodableException.of(bean.name() + "." + field.getKey(), e);
+            }
+        }
+        return lines;
+    }
+
+    /** Returns the number of deferred lines. */
+    public long size() {
+        return size;
+    }
+
+    @Override
+    public void writeTo(JsonLines out) throws IOException {
+        for (JsonLines.Part part : deferred) {
+            part.writeTo(out);
+        }
+    }
+
+    private void add(String source, FieldView field, JsonLines spool) throws IOException {
+        Object value = field.value();
+        if (field.sensitive() && !spool.unmasked()) {
+            spool.begin(source).placeholder("value", Masks.HIDDEN).end();
+        } else if (value != null && field.shape() instanceof MapShape shape) {
+            addMap(source, shape, (Map<?, ?>) value, spool);
+        } else if (value != null && (field.shape() instanceof CollectionShape || field.shape() instanceof ArrayShape)) {
+            addElements(source, field.inner(), ArrayShape.elementsOf(value), spool);
+        } else {
+            spool.begin(source).value("value", field.shape(), value).end();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the map is only read
+    private void addMap(String source, MapShape shape, Map<?, ?> map, JsonLines spool) throws IOException {
+        if (shape.key().isPlain() && shape.inner().isPlain()) {
+            Map<?, ?> held = map instanceof LargeMap<?, ?> large ? large.freeze() : Pairs.of((Map<Object, Object>) map);
+            size += map.size();
+            deferred.add(out -> writeMap(source, shape, held, out));
+        } else {
+            writeMap(source, shape, map, spool);
+        }
+    }
+
+    private static void writeMap(String source, MapShape shape, Map<?, ?> map, JsonLines out) throws IOException {
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+            out.begin(source)
+                    .value("key", shape.key(), entry.getKey())
+                    .value("value", shape.inner(), entry.getValue())
+                    .end();
+        }
+    }
+
+    private void addElements(String source, Shape<?> shape, Collection<?> all, JsonLines spool) throws IOException {
+        boolean set = all instanceof Set;
+        if (shape.isPlain()) {
+            List<?> held = Arrays.asList(all.toArray());
+            size += held.size();
+            deferred.add(out -> writeElements(source, shape, held, set, out));
+        } else {
+            writeElements(source, shape, all, set, spool);
+        }
+    }
+
+    private static void writeElements(String source, Shape<?> shape, Collection<?> all, boolean set, JsonLines out)
+            throws IOException {
+        int position = 0;
+        for (Object element : all) {
+            out.begin(source);
+            (set ? out.value("key", shape, element) : out.plain("key", position++))
+                    .value("value", shape, element)
+                    .end();
+        }
+    }
+}
