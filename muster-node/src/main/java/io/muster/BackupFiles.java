@@ -2,12 +2,16 @@ package io.muster;
 
 import io.muster.codes.NodeCodes;
 import io.muster.platform.FileRetries;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UTFDataFormatException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -21,6 +25,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Writes backups into a directory atomically, and deletes the oldest. */
 final class BackupFiles {
@@ -35,6 +40,9 @@ final class BackupFiles {
      * crash.
      */
     private static final Duration ABANDONED = Duration.ofDays(1);
+
+    /** The bytes before the cluster name in each format: the magic number, the version and the time. */
+    private static final int HEAD_BYTES = 20;
 
     private BackupFiles() {}
 
@@ -52,6 +60,26 @@ final class BackupFiles {
         }
     }
 
+    private static boolean isForeign(Path file, @Nullable String cluster) {
+        try {
+            String writer = clusterOf(file);
+            return writer != null && !writer.equals(cluster);
+        } catch (IOException unreadable) {
+            // Only its owner can read a backup.
+            return true;
+        }
+    }
+
+    /** Returns the name of the cluster that has written a file, or null if the file is no backup. */
+    private static @Nullable String clusterOf(Path file) throws IOException {
+        try (DataInputStream in = new DataInputStream(Files.newInputStream(file))) {
+            byte[] head = in.readNBytes(HEAD_BYTES);
+            return new String(head, StandardCharsets.ISO_8859_1).startsWith("MUSTRBAK") ? in.readUTF() : null;
+        } catch (EOFException | UTFDataFormatException damaged) {
+            return null;
+        }
+    }
+
     private static Path publish(Path directory, Function<OutputStream, Backup> source) throws IOException {
         Path temp = Files.createTempFile(directory, "muster-", ".backup.tmp");
         try {
@@ -61,6 +89,11 @@ final class BackupFiles {
                 channel.force(true);
             }
             Path file = directory.resolve("muster-" + TIME.format(time) + ".backup");
+            // A copy of a cluster has the same schedule, and may have taken this name.
+            while (Files.exists(file) && isForeign(file, clusterOf(temp))) {
+                time = time.plusMillis(1);
+                file = directory.resolve("muster-" + TIME.format(time) + ".backup");
+            }
             FileRetries.move(temp, file, StandardCopyOption.ATOMIC_MOVE);
             // Only POSIX systems can fsync a directory.
             if (FileRetries.isPosix(directory)) {
@@ -75,18 +108,19 @@ final class BackupFiles {
     }
 
     /**
-     * Deletes all but the newest {@code keep} backups, and partial files left by a crash. {@code fresh}, the backup
-     * just written, is always kept, even if clock skew has put a later timestamp in an older file's name.
+     * Deletes all but the newest {@code keep} backups of one cluster, and partial files left by a crash. {@code fresh},
+     * the backup just written, is always kept, even if clock skew has put a later timestamp in an older file's name.
      */
     private static void prune(Path directory, int keep, Path fresh) {
         try (Stream<Path> listing = Files.list(directory)) {
             Instant abandoned = Files.getLastModifiedTime(fresh).toInstant().minus(ABANDONED);
+            String cluster = clusterOf(fresh);
             int kept = 1;
             for (Path file : listing.filter(each -> !each.equals(fresh))
                     .sorted(Comparator.reverseOrder())
                     .toList()) {
                 String name = String.valueOf(file.getFileName());
-                boolean surplus = COMPLETE.matcher(name).matches() && ++kept > keep;
+                boolean surplus = COMPLETE.matcher(name).matches() && !isForeign(file, cluster) && ++kept > keep;
                 if (surplus
                         || (PARTIAL.matcher(name).matches()
                                 && Files.getLastModifiedTime(file).toInstant().isBefore(abandoned))) {

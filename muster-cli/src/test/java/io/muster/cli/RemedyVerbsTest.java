@@ -34,7 +34,8 @@ class RemedyVerbsTest {
             assertTrue(closed.find().isEmpty() && open.find().isPresent());
 
             assertTrue(cluster.muster("clock", "accept").contains("the present clocks count"));
-            for (String route : List.of("clock/accept", "locks/revoke?name=export&fencingToken=1")) {
+            assertTrue(cluster.muster("resume").contains("work runs"));
+            for (String route : List.of("clock/accept", "resume", "locks/revoke?name=export&fencingToken=1")) {
                 assertEquals(
                         403,
                         cluster.send("POST", route, "", "Authorization", "Bearer " + TestNode.MONITOR)

@@ -339,6 +339,7 @@ public final class NodeAssembly {
                     new PeerAdmission(config, commands(), serviceCommands(), metadata, environment);
             peerAdmission.peerRegistry().serveRecords(requests);
             peerAdmission.peerRegistry().share(metrics.telemetry().heapBudget());
+            peerAdmission.peerRegistry().share(metrics.telemetry().copyPause());
             host.use(peerAdmission.clockGuard().clock());
             List<ClusterId> givenUp = new RestoredCluster(config, InitialVoters.named(config))
                     .abandoned(storage.cluster(), ForcedRecovery.givenUp(storage.identity()));

@@ -270,6 +270,7 @@ final class NodeWiring {
     private void launch(NodeComponents parts, NodeLoop loop, NodeStorage storage, Runnable first) {
         loop.requests().offer(new LoopRequest.Run(first));
         shared.network.warnAboutPeers(names(knownMembers));
+        health.report(parts.counters().telemetry().copyPause());
         String warning = ForcedRecovery.warning(storage.identity());
         if (warning != null) {
             health.warning(warning);

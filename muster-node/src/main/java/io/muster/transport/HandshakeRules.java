@@ -66,7 +66,7 @@ final class HandshakeRules {
                     "wire versions " + WireVersion.MIN + "-" + WireVersion.MAX + " of '" + me.nodeId() + "' and "
                             + theirs.versionMin() + "-" + theirs.versionMax() + " of '" + theirs.nodeId() + "'");
         }
-        if (!plain(me.clusterName()).equals(plain(theirs.clusterName()))) {
+        if (!Hello.plainName(me.clusterName()).equals(Hello.plainName(theirs.clusterName()))) {
             return new Refusal(
                     DisconnectReason.WRONG_CLUSTER,
                     "muster.cluster.name is '" + me.clusterName() + "' at '" + me.nodeId() + "' and '"
@@ -93,16 +93,6 @@ final class HandshakeRules {
                             + " muster.bootstrap.join=true");
         }
         return identity(me, theirs);
-    }
-
-    /**
-     * Strips quotes and a trailing {@code #} comment from a cluster name before it is compared. A peer may still send
-     * such a name if its data directory was created with it.
-     */
-    private static String plain(String clusterName) {
-        return clusterName
-                .replaceAll("\\s#.*|[\"'\u201c\u201d\u2018\u2019]", "")
-                .strip();
     }
 
     private static @Nullable Refusal identity(LocalNode me, Hello theirs) {

@@ -30,7 +30,7 @@ import java.util.Set;
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  * @param level the level of the entries that it can apply in any group; 0 if not reported
  * @param heapUnit the unit of its shares of the heap, in bytes; 0 if it stores no state or does not report it
- * @param budgeted whether it refuses work beyond those shares
+ * @param traits what it knows of its cluster's origin
  */
 public record HandshakeInfo(
         long directoryId,
@@ -51,7 +51,7 @@ public record HandshakeInfo(
         long clockMillis,
         int level,
         long heapUnit,
-        boolean budgeted) {
+        ClusterTraits traits) {
     /** The level from which a node applies a write that lets the table of idempotency keys grow beyond its weight. */
     public static final int LEVEL_MANY_KEYS = 1;
 
@@ -239,6 +239,6 @@ public record HandshakeInfo(
                 clockMillis,
                 level,
                 0,
-                false);
+                ClusterTraits.NONE);
     }
 }

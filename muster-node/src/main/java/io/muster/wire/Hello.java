@@ -98,4 +98,14 @@ public record Hello(
                     what + " is blank, has a control character or is longer than " + NAME_MAX + " characters");
         }
     }
+
+    /**
+     * Strips quotes and a trailing {@code #} comment from a cluster name before it is compared. A peer may still send
+     * such a name if its data directory was created with it.
+     */
+    public static String plainName(String clusterName) {
+        return clusterName
+                .replaceAll("\\s#.*|[\"'\u201c\u201d\u2018\u2019]", "")
+                .strip();
+    }
 }

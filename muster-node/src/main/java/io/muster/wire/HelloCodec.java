@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * |length|93|CC 01|CE crc| map {min, max, cluster (bin 16), name, node, key, inc, lane, to, maxFrame, maxEntry,
  *                                beat, election, schema, data, starts, at, leads, wish, knows, members,
  *                                voters, witness, yours, labels, lives, commands (bin, 4 bytes each),
- *                                requests, clock, level, heap, budgeted}
+ *                                requests, clock, level, heap, traits}
  * </pre>
  *
  * <p>{@code crc} is the CRC32C of the map. {@code to} and all keys from {@code beat} on are optional.
@@ -91,7 +91,7 @@ public final class HelloCodec {
                 + (info.clockMillis() > 0 ? 1 : 0)
                 + (info.level() != 0 ? 1 : 0)
                 + (info.heapUnit() != 0 ? 1 : 0)
-                + (info.budgeted() ? 1 : 0)
+                + (info.traits().bits() != 0 ? 1 : 0)
                 + (info.peerDirectoryId() != 0 ? 1 : 0)
                 + (info.labels().isEmpty() ? 0 : 1)
                 + (info.incarnations().isEmpty() ? 0 : 1)
@@ -146,8 +146,8 @@ public final class HelloCodec {
         if (info.heapUnit() != 0) {
             put(packer, "heap", info.heapUnit());
         }
-        if (info.budgeted()) {
-            put(packer, "budgeted", 1);
+        if (info.traits().bits() != 0) {
+            put(packer, "traits", info.traits().bits());
         }
     }
 
@@ -222,7 +222,7 @@ public final class HelloCodec {
                         "requests",
                         "clock",
                         "heap",
-                        "budgeted",
+                        "traits",
                         "level" -> fields.put(key, in.integer());
                 case "members", "labels" -> fields.put(key, list(in, in::string));
                 case "lives" -> fields.put(key, list(in, in::integer));
@@ -301,7 +301,7 @@ public final class HelloCodec {
                 (long) fields.getOrDefault("clock", 0L),
                 Math.clamp((long) fields.getOrDefault("level", 0L), 0, Integer.MAX_VALUE),
                 Math.max(0, (long) fields.getOrDefault("heap", 0L)),
-                (long) fields.getOrDefault("budgeted", 0L) != 0);
+                ClusterTraits.of((long) fields.getOrDefault("traits", 0L)));
     }
 
     private static Object needed(Map<String, Object> fields, String key) {

@@ -1,6 +1,7 @@
 package io.muster.service;
 
 import io.muster.MusterNode;
+import io.muster.config.CopyPause;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.internal.problems.Findings;
 import io.muster.service.internal.problems.ProblemKind;
@@ -37,7 +38,7 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
     }
 
     private void findTasks(Findings findings) {
-        if (services.runs(Service.LOCKS)) {
+        if (services.runs(Service.LOCKS) && !CopyPause.of(services.node()).isPaused()) {
             findings.add("tasks", () -> services.tasks().notRunning().stream()
                     .map(task -> ProblemKind.TASK_NOT_RUNNING.inCluster(
                             task.kind().name().toLowerCase(Locale.ROOT) + " " + task.name(),

@@ -8,8 +8,10 @@ import io.muster.MusterNode;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.CopyPause;
 import io.muster.config.JdkModules;
 import io.muster.service.backup.internal.BackupSchedule;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.DataModule;
 import io.muster.service.entity.ClusterEntities;
@@ -227,6 +229,10 @@ public final class Services implements AutoCloseable {
         node = running;
         if (running.config().client()) {
             return;
+        }
+        new CopyResumption(running).serve();
+        if (runs(Service.LOCKS) || runsShards()) {
+            CopyPause.of(running).onWork();
         }
         if (runs(Service.LOCKS)) {
             tasks().addGauges(running.telemetry());

@@ -3,6 +3,7 @@ package io.muster.temporal;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.CopyPause;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Waits;
@@ -90,7 +91,10 @@ final class Workers implements WorkflowRun.Listener {
             sql.sweep(ActivityHost.SQL_SHARD, ActivityHost.SQL_PREFIX, this::open);
             return Driver.IDLE;
         }
-        if (catalog.held()
+        // A node that has not joined its cluster cannot know whether that is a paused copy.
+        if (node.glance(node.groups().getFirst()).lastIndex() == 0
+                || CopyPause.of(node).isPaused()
+                || catalog.held()
                 || catalog.names().isEmpty()
                 || Waits.left(node.host(), notBefore).isPositive()) {
             return FIRST_LOOK;

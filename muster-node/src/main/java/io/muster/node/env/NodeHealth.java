@@ -8,6 +8,7 @@ import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.StorageException;
 import io.muster.codes.NodeCodes;
+import io.muster.config.CopyPause;
 import io.muster.log.LogDamagedException;
 import io.muster.log.LogFailedException;
 import io.muster.raft.InvariantViolation;
@@ -63,6 +64,7 @@ public final class NodeHealth {
     private volatile @Nullable Missing missing;
     private volatile LogSpace logSpace = LogSpace.AMPLE;
     private volatile @Nullable String warning;
+    private volatile CopyPause pause = new CopyPause();
     private volatile @Nullable String damage;
     private volatile @Nullable String lowDisk;
     private volatile Supplier<@Nullable String> security = () -> null;
@@ -74,7 +76,7 @@ public final class NodeHealth {
 
     /** Returns the current warnings for the operator, or null if there are none. */
     public @Nullable String warning() {
-        return joined(joined(joined(damage, warning), lowDisk), security.get());
+        return joined(pause.warning(), joined(joined(joined(damage, warning), lowDisk), security.get()));
     }
 
     /**
@@ -87,6 +89,11 @@ public final class NodeHealth {
 
     private static @Nullable String joined(@Nullable String first, @Nullable String second) {
         return first == null ? second : second == null ? first : first + ". " + second;
+    }
+
+    /** Includes the pause of a restored copy in the warnings. */
+    public void report(CopyPause ofCopy) {
+        pause = ofCopy;
     }
 
     /** Sets the warning about low disk space; null clears it. */

@@ -6,6 +6,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.KeySizes;
 import io.muster.apply.MalformedEnvelopeException;
+import io.muster.config.CopyPause;
 import io.muster.config.HeapBudget;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -35,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exporters and gauges are application code. Their first failure is logged, and none reaches the node's threads.
  */
-public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource, HeapBudget.Source {
+public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource, HeapBudget.Source, CopyPause.Source {
     private volatile Function<String, Optional<IdempotencyKeys>> keys = group -> Optional.empty();
+    private final CopyPause pause = new CopyPause();
     private volatile @Nullable HeapBudget heap;
 
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
@@ -356,5 +358,10 @@ public final class NodeTelemetry implements Telemetry, KeySizes, LatencySource, 
     @Override
     public HeapBudget heapBudget() {
         return Objects.requireNonNull(heap);
+    }
+
+    @Override
+    public CopyPause copyPause() {
+        return pause;
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.node.peer;
 
+import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import java.util.Collections;
 import java.util.List;
@@ -26,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param readmissionVersion the sum of the configuration indexes at the last readmission, or 0; stored because after a
  *     restart the log may not show them as committed
  * @param incarnations the ids of the latest incarnations, newest first
- * @param budgeted whether this directory began empty under a version with a heap budget, as did those of all the
- *     members that it has met
+ * @param traits what this node knows of its cluster's origin
  */
 public record NodeMetadata(
         long directoryId,
@@ -39,7 +39,7 @@ public record NodeMetadata(
         boolean fullyJoined,
         long readmissionVersion,
         List<Long> incarnations,
-        boolean budgeted) {
+        ClusterTraits traits) {
     /**
      * The maximum number of peers whose data directory ids the metadata stores. It exceeds the maximum cluster size.
      */
@@ -139,7 +139,7 @@ public record NodeMetadata(
                 fullyJoined,
                 readmissionVersion,
                 incarnations,
-                false);
+                ClusterTraits.NONE);
     }
 
     public static NodeMetadata fresh(long directoryId, boolean joins) {
@@ -164,7 +164,7 @@ public record NodeMetadata(
                 fullyJoined,
                 readmissionVersion,
                 next,
-                budgeted);
+                traits);
     }
 
     /**
@@ -182,7 +182,7 @@ public record NodeMetadata(
                 false,
                 0,
                 incarnations.stream().limit(1).toList(),
-                budgeted);
+                traits);
     }
 
     /** Returns the random id that was generated at this node's most recent start, or 0 if no start is recorded. */
@@ -235,7 +235,7 @@ public record NodeMetadata(
                 true,
                 readmissionVersion,
                 incarnations,
-                budgeted);
+                traits);
     }
 
     /**
@@ -254,7 +254,7 @@ public record NodeMetadata(
      * a new cluster until the leader adds it to the cluster again.
      */
     public NodeMetadata afterDataLoss() {
-        return new NodeMetadata(directoryId, starts, true, true, peers, false, false, 0, incarnations, budgeted);
+        return new NodeMetadata(directoryId, starts, true, true, peers, false, false, 0, incarnations, traits);
     }
 
     /**
@@ -263,7 +263,7 @@ public record NodeMetadata(
      */
     NodeMetadata inQuarantine() {
         return new NodeMetadata(
-                directoryId, starts, true, true, peers, witness, false, readmissionVersion, incarnations, budgeted);
+                directoryId, starts, true, true, peers, witness, false, readmissionVersion, incarnations, traits);
     }
 
     /**
@@ -273,7 +273,7 @@ public record NodeMetadata(
      */
     NodeMetadata readmitted(long version) {
         return new NodeMetadata(
-                directoryId, starts, false, joins, peers, witness, fullyJoined, version, incarnations, budgeted);
+                directoryId, starts, false, joins, peers, witness, fullyJoined, version, incarnations, traits);
     }
 
     public NodeMetadata ofWitness(boolean asWitness) {
@@ -287,7 +287,7 @@ public record NodeMetadata(
                 fullyJoined,
                 readmissionVersion,
                 incarnations,
-                budgeted);
+                traits);
     }
 
     public NodeMetadata withPeer(long key, PeerIdentity peer) {
@@ -303,7 +303,7 @@ public record NodeMetadata(
                 fullyJoined,
                 readmissionVersion,
                 incarnations,
-                budgeted);
+                traits);
     }
 
     NodeMetadata withoutPeer(long key) {
@@ -319,10 +319,14 @@ public record NodeMetadata(
                 fullyJoined,
                 readmissionVersion,
                 incarnations,
-                budgeted);
+                traits);
     }
 
     public NodeMetadata withBudget(boolean has) {
+        return withTraits(traits.withBudget(has));
+    }
+
+    public NodeMetadata withTraits(ClusterTraits known) {
         return new NodeMetadata(
                 directoryId,
                 starts,
@@ -333,6 +337,6 @@ public record NodeMetadata(
                 fullyJoined,
                 readmissionVersion,
                 incarnations,
-                has);
+                known);
     }
 }

@@ -4,6 +4,7 @@ import io.muster.log.AtomicFiles;
 import io.muster.log.LogDevice;
 import io.muster.log.LogFailedException;
 import io.muster.record.RecordFormat;
+import io.muster.wire.ClusterTraits;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -22,11 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
  * 8  4 crc32c of 12..8191  24 8 directory id          40 4 flags: 1 quarantined, 2 joins,
- *                                                                        4 witness, 8 fully joined, 16 budgeted
- * 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64
- *                          then count times, as far as there is room: hash of the services u32
- *                          7928 32 times: incarnation u64 of one of the last starts
- *                          8184 8 readmission version
+ *                                                                        4 witness, 8 fully joined, 16 to 64
+ * ClusterTraits 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64 then
+ * count times, as far as there is room: hash of the services u32 7928 32 times: incarnation u64 of one of the last
+ * starts 8184 8 readmission version
  * </pre>
  */
 public final class NodeMetadataFile {
@@ -43,7 +43,7 @@ public final class NodeMetadataFile {
     private static final int JOINS = 2;
     private static final int WITNESS = 4;
     private static final int FULLY_JOINED = 8;
-    private static final int BUDGETED = 16;
+    private static final int TRAITS_SHIFT = 4;
 
     private final @Nullable LogDevice device;
     private long version;
@@ -148,7 +148,7 @@ public final class NodeMetadataFile {
                 (flags & FULLY_JOINED) != 0,
                 bytes.getLong(at + READMISSION_VERSION),
                 incarnations,
-                (flags & BUDGETED) != 0);
+                ClusterTraits.of(flags >> TRAITS_SHIFT));
     }
 
     private static ByteBuffer encode(NodeMetadata metadata, long version) {
@@ -160,7 +160,7 @@ public final class NodeMetadataFile {
                 (metadata.quarantined() ? QUARANTINED : 0)
                         | (metadata.joins() ? JOINS : 0)
                         | (metadata.witness() ? WITNESS : 0)
-                        | (metadata.budgeted() ? BUDGETED : 0)
+                        | (metadata.traits().bits() << TRAITS_SHIFT)
                         | (metadata.fullyJoined() ? FULLY_JOINED : 0));
         slot.putInt(44, metadata.peers().size()).putLong(READMISSION_VERSION, metadata.readmissionVersion());
         slot.position(HEAD);

@@ -2,9 +2,12 @@ package io.muster.node.peer;
 
 import io.muster.MusterConfig;
 import io.muster.Requests;
+import io.muster.config.CopyPause;
 import io.muster.config.HeapBudget;
+import io.muster.config.StorageKeys;
 import io.muster.inspect.PeerRecord;
 import io.muster.raft.Membership;
+import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
 import java.nio.charset.StandardCharsets;
@@ -56,6 +59,7 @@ public final class PeerRegistry {
     private boolean anyAhead;
     private long version;
     private HeapBudget heap;
+    private CopyPause pause = new CopyPause();
     private LoggedMembership members = LoggedMembership.NONE;
 
     /**
@@ -101,10 +105,7 @@ public final class PeerRegistry {
         Peer old = peer(key);
         put(key, new Peer(handshake, unknown, old.metadataVersion, old.readmitted));
         labels.reported(key, handshake.labels());
-        if (!handshake.budgeted() && metadata.current().budgeted()) {
-            // This directory is new, but its cluster is not.
-            metadata.change(metadata.current().withBudget(false));
-        }
+        adopt(metadata.current().traits().merge(handshake.traits()));
         followHeaps();
         // Updates the stored hash of the services, because this node may have been upgraded since it recorded the peer.
         NodeMetadata.PeerIdentity known = metadata.current().peers().get(key);
@@ -201,6 +202,7 @@ public final class PeerRegistry {
         }
         joinRequests.tick(now, logs);
         members = logs;
+        adopt(metadata.current().traits());
         followHeaps();
     }
 
@@ -404,6 +406,24 @@ public final class PeerRegistry {
         followHeaps();
     }
 
+    /** Keeps the services informed of whether this cluster is a paused copy. */
+    public void share(CopyPause services) {
+        pause = services;
+        pause.follow(metadata.current().traits().isPaused() && !resumes(), false);
+    }
+
+    private boolean resumes() {
+        return pause.isResumeWanted() || config.get(StorageKeys.RESTORE_RESUME);
+    }
+
+    private void adopt(ClusterTraits known) {
+        ClusterTraits next = known.isPaused() && resumes() ? known.afterResume() : known;
+        if (!next.equals(metadata.current().traits())) {
+            metadata.change(metadata.current().withTraits(next));
+        }
+        pause.follow(next.isPaused(), metadata.isDurable());
+    }
+
     HeapBudget heap() {
         return heap;
     }
@@ -419,6 +439,6 @@ public final class PeerRegistry {
                 smallest = unit;
             }
         }
-        heap.follow(smallest, metadata.current().budgeted());
+        heap.follow(smallest, metadata.current().traits().budgeted());
     }
 }

@@ -159,7 +159,7 @@ public final class ForcedRecovery {
             log.write(writes);
             log.force();
             metadata.write(new NodeMetadata(data, metadata.metadata().starts(), false, false, Map.of())
-                    .withBudget(metadata.metadata().budgeted()));
+                    .withTraits(metadata.metadata().traits()));
             identity.succeed(successor.completed());
         }
         NewCluster made =

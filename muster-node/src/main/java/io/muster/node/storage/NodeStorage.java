@@ -284,7 +284,7 @@ public record NodeStorage(
             warnIfAlone(directory.opener.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
-            directory.metadata.write(next.ofWitness(witness).withBudget(next.budgeted() || empty));
+            directory.metadata.write((empty ? next.withBudget(true) : next).ofWitness(witness));
             NodeStorage opened = new NodeStorage(
                     closing(snapshots, directory.release),
                     device,
@@ -334,7 +334,7 @@ public record NodeStorage(
             // The metadata was lost. A single voter takes its directory id from the log, because no peer could readmit
             // it.
             metadata = first.dataOfOnlyVoter(self)
-                    .map(data -> NodeMetadata.fresh(data, false).withBudget(found.budgeted()))
+                    .map(data -> NodeMetadata.fresh(data, false).withTraits(found.traits()))
                     .orElse(found);
         }
         return metadata.isJoining() && first.confirmsDirectory(self, metadata.directoryId())

@@ -32,6 +32,8 @@ import io.muster.snapshot.SnapshotStore;
 import io.muster.snapshot.SnapshotWriter;
 import io.muster.spi.Storage;
 import io.muster.wire.ClusterId;
+import io.muster.wire.ClusterTraits;
+import io.muster.wire.Hello;
 import io.muster.wire.NodeKey;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -315,9 +317,12 @@ public final class StagedBackup {
         return Files.newInputStream(source.configured ? source.file : directory.resolve(UNPACKING));
     }
 
-    private boolean isBudgeted() throws IOException {
+    private ClusterTraits traits() throws IOException {
         try (DataInputStream in = new DataInputStream(open())) {
-            return BackupManifest.read(in).budgeted();
+            BackupManifest manifest = BackupManifest.read(in);
+            boolean renamed = !Hello.plainName(manifest.cluster())
+                    .equals(Hello.plainName(config.node().clusterName()));
+            return new ClusterTraits(manifest.budgeted(), renamed || manifest.paused(), false);
         }
     }
 
@@ -327,7 +332,7 @@ public final class StagedBackup {
         LogOwner owner = new LogOwner(known.map(LogIdentity::clusterId).orElse(fresh), id, NodeKey.of(id));
         NodeMetadataFile file = NodeMetadataFile.open(
                 device, NodeMetadata.fresh(environment.random().nextLong() | 1, false));
-        NodeMetadata metadata = file.metadata().withBudget(isBudgeted());
+        NodeMetadata metadata = file.metadata().withTraits(traits());
         file.write(metadata);
         Payload alone = ForcedRecovery.alone(owner, metadata.directoryId());
         LogOpener opener = new LogOpener(config, storage, directory, device, environment.random(), environment.clock());

@@ -33,6 +33,8 @@ public record BackupManifest(
     /** Follows the node id. Older versions only display that text, whereas they would reject a new field. */
     private static final String BUDGETED = " (heap budget)";
 
+    private static final String PAUSED = " (paused copy)";
+
     /**
      * Creates the manifest, which is the header, of a new backup. A backup without a description, compression or
      * encryption uses format version 1, so that versions of Muster that read only that format can restore it. Any other
@@ -43,7 +45,7 @@ public record BackupManifest(
                 options.isPlain() ? 1 : 2,
                 Instant.ofEpochMilli(time.toEpochMilli()),
                 node.clusterName(),
-                node.id() + (options.budgeted() ? BUDGETED : ""),
+                node.id() + (options.paused() ? PAUSED : "") + (options.budgeted() ? BUDGETED : ""),
                 parts,
                 options.description(),
                 options.compression(),
@@ -115,6 +117,11 @@ public record BackupManifest(
         return node.endsWith(BUDGETED);
     }
 
+    /** Returns whether the saved cluster was a copy that had not been resumed. */
+    public boolean paused() {
+        return node.contains(PAUSED);
+    }
+
     boolean encrypted() {
         return !salt.isEmpty();
     }
@@ -127,7 +134,7 @@ public record BackupManifest(
         return new Backup(
                 time,
                 cluster,
-                node.replace(BUDGETED, ""),
+                node.replace(BUDGETED, "").replace(PAUSED, ""),
                 parts,
                 bytes,
                 HexFormat.of().formatHex(sha256),

@@ -7,8 +7,9 @@ import io.muster.config.StorageKeys;
  * How one backup is written. A compression level of 0 means none.
  *
  * @param budgeted whether a cluster restored from it enforces the heap budget
+ * @param paused whether such a cluster starts paused, even under the same name
  */
-public record BackupOptions(String description, int compression, BackupKeys keys, boolean budgeted) {
+public record BackupOptions(String description, int compression, BackupKeys keys, boolean budgeted, boolean paused) {
     private static final int DESCRIPTION_MAX = 1000;
 
     /**
@@ -25,7 +26,7 @@ public record BackupOptions(String description, int compression, BackupKeys keys
 
     /** Creates the options of a cluster that does not enforce the heap budget. */
     public BackupOptions(String description, int compression, BackupKeys keys) {
-        this(description, compression, keys, false);
+        this(description, compression, keys, false, false);
     }
 
     /**
@@ -37,8 +38,8 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         return new BackupOptions(description, level, BackupKeys.of(config));
     }
 
-    public BackupOptions withBudget(boolean enforced) {
-        return new BackupOptions(description, compression, keys, enforced);
+    public BackupOptions withTraits(boolean enforced, boolean pausedCopy) {
+        return new BackupOptions(description, compression, keys, enforced, pausedCopy);
     }
 
     boolean isPlain() {

@@ -226,7 +226,7 @@ final class EntityWorker implements PartWorker {
             }
         });
         int prefix = Delivery.SQL_PREFIX.length();
-        if (sql.compare(leader.rewind())) {
+        if (!leader.isPaused() && sql.compare(leader.rewind())) {
             sql.sweep(
                     leader.shard().name(),
                     Delivery.SQL_PREFIX,
@@ -317,8 +317,14 @@ final class EntityWorker implements PartWorker {
         }
         boolean inOrder = entity.type().concurrency() == 1;
         try {
-            return leader.<Inboxes.@Nullable Message>read(
+            Inboxes.Message next = leader.<Inboxes.@Nullable Message>read(
                     inboxes -> inboxes.next(entity.address(), entity.delivering, inOrder));
+            // A copy answers its own callers, but delivers no tell: a delayed one does not show who has stored it.
+            return next != null
+                            && leader.isPaused()
+                            && (next.call().keepReply() == 0 || leader.mayPrecedeRecovery(next.queuedAt()))
+                    ? null
+                    : next;
         } catch (MusterException e) {
             Driver.LOG.log(Level.DEBUG, () -> entity.address() + " waits for the next scan after " + e.getMessage());
             return null;

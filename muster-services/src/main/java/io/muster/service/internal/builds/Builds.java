@@ -369,7 +369,7 @@ public final class Builds {
     }
 
     /** Returns the other members that run services. */
-    static List<String> others(MusterNode node) {
+    public static List<String> others(MusterNode node) {
         return node.glance(node.groups().getFirst()).members().stream()
                 .filter(member ->
                         member.role() != Member.Role.WITNESS && !member.id().equals(node.id()))

@@ -2,6 +2,7 @@ package io.muster.service.lock.internal;
 
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.config.CopyPause;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.Waits;
@@ -24,6 +25,7 @@ public final class Campaign implements AutoCloseable {
     private static final Duration WAIT = Duration.ofDays(3650);
 
     private final Host host;
+    private final CopyPause pause;
     private final LockRequests requests;
     private final String name;
     private final Work work;
@@ -38,8 +40,9 @@ public final class Campaign implements AutoCloseable {
         void run(Tenure tenure) throws InterruptedException;
     }
 
-    Campaign(Host host, LockRequests requests, String name, Work work) {
+    Campaign(Host host, CopyPause pause, LockRequests requests, String name, Work work) {
         this.host = host;
+        this.pause = pause;
         this.requests = requests;
         this.name = name;
         this.work = work;
@@ -70,6 +73,10 @@ public final class Campaign implements AutoCloseable {
     }
 
     private void serve() throws InterruptedException {
+        if (pause.isPaused()) {
+            host.sleep(Driver.IDLE);
+            return;
+        }
         try {
             Hold hold = requests.acquire(name, 1, WAIT).orElse(null);
             if (hold != null) {
@@ -92,7 +99,8 @@ public final class Campaign implements AutoCloseable {
         Tenure won = new Tenure(host, hold);
         try {
             synchronized (this) {
-                if (closing) {
+                // A node that joins learns of the pause while it waits for the lock.
+                if (closing || pause.isPaused()) {
                     return;
                 }
                 tenure = won;

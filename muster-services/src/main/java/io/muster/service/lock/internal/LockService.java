@@ -6,6 +6,7 @@ import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.NotReadyException;
 import io.muster.OverloadedException;
+import io.muster.config.CopyPause;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Names;
@@ -237,7 +238,7 @@ public final class LockService implements Locks {
     /** Starts a campaign for a stored name. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the set
     public Campaign start(String stored, Campaign.Work work) {
-        Campaign campaign = new Campaign(host, requests, stored, work);
+        Campaign campaign = new Campaign(host, CopyPause.of(group.node()), requests, stored, work);
         synchronized (this) {
             if (stopping) {
                 throw new NotReadyException(ClusterStatus.Phase.STOPPING, "the node is stopping", null);

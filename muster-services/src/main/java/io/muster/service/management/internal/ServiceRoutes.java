@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.SavedState;
 import io.muster.service.entity.StoredMessage;
@@ -28,7 +29,9 @@ import java.util.stream.Stream;
 record ServiceRoutes(Services services) {
     List<Route> routes() {
         return Stream.of(
-                        List.of(Route.change(Operation.CLOCK_ACCEPT, this::acceptClock)),
+                        List.of(
+                                Route.change(Operation.CLOCK_ACCEPT, this::acceptClock),
+                                Route.change(Operation.RESUME, this::resume)),
                         tasks(),
                         new WorkflowRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new QueueRoutes(() -> with(Service.WORKFLOWS)).routes(),
@@ -41,6 +44,17 @@ record ServiceRoutes(Services services) {
                         entityStates())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private void resume(Arguments in) {
+        List<String> silent = new CopyResumption(services.node()).resumeAll(in.timeout());
+        if (!silent.isEmpty()) {
+            throw new Rejection(
+                    409,
+                    "the members " + silent
+                            + " have not confirmed that work is resumed. One that is down resumes when it"
+                            + " returns; otherwise repeat the call");
+        }
     }
 
     private void acceptClock(Arguments in) {

@@ -5,6 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.config.CopyPause;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.sql.SqlSteps;
@@ -196,6 +197,16 @@ public final class ShardLeader<P extends PartLogic<C, R>, C, R> {
     /** Returns the {@linkplain ApplyContext#recovery number of the shard's latest recovery}. */
     public long recovery() {
         return ApplyContext.recoveryOf(tenure.term());
+    }
+
+    /** Returns whether the cluster is a restored copy that must run no work, and must leave the database alone. */
+    public boolean isPaused() {
+        return CopyPause.of(node()).isPaused();
+    }
+
+    /** Returns whether an entry with this log time may be from before the shard's latest recovery. */
+    public boolean mayPrecedeRecovery(long millis) {
+        return tenure.shards().local(shard(), state -> state.mayPrecedeRecovery(millis));
     }
 
     /** Returns the shard's latest recovery, for comparing the database with it. */

@@ -267,6 +267,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
     }
 
+    boolean mayPrecedeRecovery(long millis) {
+        return rewoundTo.value() == 0 || millis <= rewoundTo.value();
+    }
+
     /** Returns the time of day of the last entry before the latest recovery, or 0 if it was below command level 4. */
     long rewoundTo() {
         return Math.max(0, rewoundTo.value() - tables.clock().lead());

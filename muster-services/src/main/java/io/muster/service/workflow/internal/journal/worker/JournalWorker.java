@@ -152,7 +152,7 @@ public final class JournalWorker implements PartWorker {
                 .forEach(this::offer);
         var unused = leader.read(state -> unrunnable.reportIdle(state.tables()));
         losses.update(leader.read(state -> state.tables().losses.all()));
-        if (engine.sql().compare(leader.rewind())) {
+        if (!leader.isPaused() && engine.sql().compare(leader.rewind())) {
             sweep();
         }
     }
@@ -203,7 +203,7 @@ public final class JournalWorker implements PartWorker {
         Wakeup wakeup = live.get(serial);
         if (wakeup != null) {
             wakeup.signal();
-        } else if (!engine.catalog().held()) {
+        } else if (!engine.catalog().held() && !leader.isPaused()) {
             queued.add(serial);
             startQueued();
         }
