@@ -248,6 +248,10 @@
       <allow pkg="io.muster.node.(env|peer|call|storage|divergence|standing|state|loop|client|groups|resync|remote|release)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
+    <subpackage name="history">
+      <allow pkg="io.muster.node.(env|call|storage|divergence|state|groups|release|history)" regex="true"/>
+      <disallow pkg="io.muster.node"/>
+    </subpackage>
     <subpackage name="voiding">
       <allow pkg="io.muster.node.(env|peer|call|divergence|standing|state|loop|groups|resync|voiding)" regex="true"/>
       <disallow pkg="io.muster.node"/>

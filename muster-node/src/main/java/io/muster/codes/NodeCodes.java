@@ -71,6 +71,8 @@ public final class NodeCodes {
     public static final String RESTORE_WOULD_DIFFER = "MUSTER-0661";
     public static final String SNAPSHOT_STOPS_CALLS = "MUSTER-0662";
     public static final String BEAN_NOT_EXPORTED = "MUSTER-0670";
+    public static final String HISTORY_UNAVAILABLE = "MUSTER-0675";
+    public static final String HISTORY_SHORTENED = "MUSTER-0676";
 
     // Events and requests
     public static final String EVENTS_DROPPED = "MUSTER-0701";

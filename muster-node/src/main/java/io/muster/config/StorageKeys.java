@@ -50,6 +50,11 @@ public final class StorageKeys {
             .describe("Entries kept in the log before a snapshot, so that followers that lag slightly need no"
                     + " snapshot.");
 
+    public static final ConfigKey<Duration> HISTORY_RETENTION = KEYS.duration("muster.history.retention", "0s", "366d")
+            .byDefault("0s")
+            .describe("How long this node keeps the [history](history.md) of beans and collections, within a quarter"
+                    + " of the disk. With `0s`, it reaches back to the last snapshot.");
+
     public static final ConfigKey<Optional<Path>> DATA_DIR = KEYS.path("muster.data.dir")
             .component(config -> Optional.ofNullable(config.storage().dataDirectory()))
             .byDefault("./data/muster", "memory:", "./data/muster")

@@ -20,6 +20,9 @@ public interface ReplicaAccess {
     /** Returns the names of the beans, or of the state machine, whose state this node holds in a group. */
     List<String> stateNames(String group);
 
+    /** Returns the past of the replicas. */
+    History history();
+
     /**
      * Runs a query while no command of the group is applied.
      *

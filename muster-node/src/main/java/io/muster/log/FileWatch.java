@@ -118,7 +118,11 @@ final class FileWatch {
 
     private static boolean isPermanent(Path path) {
         String name = path.toString();
-        // An operator deletes a kept backup while the node runs.
-        return !name.endsWith(".backup") && !name.endsWith(".tmp") && !name.endsWith(".part") && !name.endsWith(".bad");
+        // An operator may delete a kept backup or the history while the node runs.
+        return !name.endsWith(".past")
+                && !name.endsWith(".backup")
+                && !name.endsWith(".tmp")
+                && !name.endsWith(".part")
+                && !name.endsWith(".bad");
     }
 }

@@ -26,6 +26,8 @@ import io.muster.node.groups.GroupTable;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
 import io.muster.node.groups.ShardDirectory;
+import io.muster.node.history.NodeHistory;
+import io.muster.node.history.Retention;
 import io.muster.node.loop.LoopInbox;
 import io.muster.node.loop.NodeLoop;
 import io.muster.node.peer.AddressBook;
@@ -171,6 +173,7 @@ final class NodeWiring {
                 failedWrites,
                 new Repairs(access),
                 new StateAdoption(access, table),
+                new NodeHistory(table.staticGroups(), access, duties.history, builds, outlines, application.container),
                 environment);
         metadata.begin(transport::wakeup, failure -> supervisor.fail(NodeHealth.Part.LOG, failure));
         peerAdmission.begin(parts::statuses, parts::staticGroups, parts::unplaced, () -> parts.endpoints(context));
@@ -302,7 +305,11 @@ final class NodeWiring {
 
     /** The work loops of the node's threads other than the event loop. */
     private record Duties(
-            LogWriter writer, LogMaintenance maintenance, SnapshotWorker snapshots, ApplierPool appliers) {
+            LogWriter writer,
+            LogMaintenance maintenance,
+            SnapshotWorker snapshots,
+            ApplierPool appliers,
+            Retention history) {
         NodeLoop.Workers queues() {
             return new NodeLoop.Workers(writer.tasks(), appliers::tasks, snapshots.tasks(), snapshots.chunks());
         }
@@ -312,13 +319,15 @@ final class NodeWiring {
         LogStore log = storage.log();
         MusterConfig.Snapshots snapshotConfig = config.snapshots();
         DiskSpaceMonitor diskMonitor = new DiskSpaceMonitor(storage.files(), config.storage(), health, shared.metrics);
-        LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor);
+        Retention history = new Retention(config, environment, storage);
+        LogMaintenance maintenance = new LogMaintenance(storage, health, diskMonitor, history);
         LogWriter writer = new LogWriter(
                 log, inbox.events(), maintenance.wakeSignal()::wake, health::logSpace, fsync -> shared.metrics
                         .telemetry()
                         .fsync()
                         .time(environment::nanoTime, fsync));
-        SnapshotEvents snapshotEvents = new SnapshotEvents(inbox.events(), inbox.requests(), context);
+        SnapshotEvents snapshotEvents =
+                new SnapshotEvents(inbox.events(), inbox.requests(), context, history::uncopied);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(),
                 SnapshotWorker.pace(snapshotConfig.throttle()),
@@ -345,7 +354,7 @@ final class NodeWiring {
                     scheduler,
                     applyProgress);
         });
-        return new Duties(writer, maintenance, snapshotWorker, appliers);
+        return new Duties(writer, maintenance, snapshotWorker, appliers, history);
     }
 
     private NodeThreads threads(NodeSupervisor supervisor, NodeLoop loop, Duties duties) {

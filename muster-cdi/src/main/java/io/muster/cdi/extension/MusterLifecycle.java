@@ -78,6 +78,7 @@ public final class MusterLifecycle {
 
     private final StartupCalls startup = new StartupCalls();
     private final LastEvents last = new LastEvents();
+    private final BeanCopies copies = new BeanCopies(this);
     private final PublishedEvents published = new PublishedEvents(last);
     private volatile @Nullable ReplicaInstances instances;
     private volatile @Nullable MusterNode running;
@@ -301,6 +302,8 @@ public final class MusterLifecycle {
         BeanStateMachine machine = new BeanStateMachine(
                 this, new CommandTable(group, beans), beans, plain, published.queue(group, container), code);
         machine.observeWith(observer);
+        machine.copyWith(use -> copies.run(
+                beans, local, checked, () -> new ReplicaInstances(beans, container, targets, byClass), code, use));
         machine.startsWorkIn(local.startingWork());
         List<String> errors = new ArrayList<>(checked.each(Severity.HAZARD));
         errors.addAll(machine.hazards());
@@ -424,7 +427,8 @@ public final class MusterLifecycle {
 
     /** Returns the router. A call outside a write or read also needs a running node. */
     CallRouter router() {
-        CallRouter known = router;
+        BeanCopies.Copy copy = copies.current();
+        CallRouter known = copy == null ? router : copy.router();
         if (known == null || (running == null && ReplicaScope.current() == null)) {
             throw notReady();
         }
@@ -442,7 +446,8 @@ public final class MusterLifecycle {
     /** Returns the replica instances, or null before the start. */
     @Nullable
     ReplicaInstances instances() {
-        return instances;
+        BeanCopies.Copy copy = copies.current();
+        return copy == null ? instances : copy.instances();
     }
 
     /** Returns the replicated bean whose class a facade extends, or null. */

@@ -80,15 +80,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
 
     /** Returns the arguments of a call for display, by parameter name, shortened and with sensitive ones masked. */
     public static Map<String, @Nullable Object> ofArguments(ArgumentsCodec codec, @Nullable Object[] arguments) {
-        Excerpt excerpt = new Excerpt(COMMAND_ELEMENTS);
-        List<Shape<Object>> shapes = codec.shapes();
-        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        for (int i = 0; i < shapes.size(); i++) {
-            tree.put(
-                    codec.name(i),
-                    codec.isSensitive(i, Masks.NONE) ? Masks.HIDDEN : excerpt.value(shapes.get(i), arguments[i]));
-        }
-        return tree;
+        return ArgumentSearch.view(new Excerpt(COMMAND_ELEMENTS), codec, arguments);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.muster.node.admin;
 import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.codec.view.StateObject;
+import io.muster.inspect.History;
 import io.muster.inspect.Inspectable;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.node.components.NodeComponents;
@@ -58,6 +59,11 @@ final class LocalReplicas implements ReplicaAccess {
             ReplicaInspection.requireState(group);
             return query.apply(objects(group), group.state().applied());
         });
+    }
+
+    @Override
+    public History history() {
+        return parts.history();
     }
 
     private static List<StateObject> objects(LocalGroup group) {

@@ -53,6 +53,12 @@ public final class LockedSection {
         }
     }
 
+    /** Ends the section, and never sends the calls that were started in it. */
+    public void abandon() {
+        deferred = List.of();
+        leave();
+    }
+
     /**
      * Returns whether the current thread is inside state machine code, such as a command or a query. Such code runs
      * between {@link #enter} and {@link #leave}, and holds up its Raft group meanwhile.

@@ -3,6 +3,7 @@ package io.muster.node.components;
 import io.muster.MusterConfig;
 import io.muster.ServiceException;
 import io.muster.codes.NodeCodes;
+import io.muster.inspect.History;
 import io.muster.log.LogStore;
 import io.muster.node.call.CallLimiter;
 import io.muster.node.client.StatusView;
@@ -55,6 +56,7 @@ public record NodeComponents(
         FailedWrites failedWrites,
         Repairs repairs,
         StateAdoption adoption,
+        History history,
 
         NodeEnvironment environment) {
     /** Returns all running groups by name. */

@@ -55,6 +55,15 @@ public final class ReplicaBuilds {
         return build;
     }
 
+    /** Returns the fingerprint of the build that first applied an entry after the snapshot of the last start. */
+    public synchronized long buildAt(long index) {
+        return runs.stream()
+                .filter(run -> index <= run.last && index > startSnapshot)
+                .mapToLong(Run::build)
+                .findFirst()
+                .orElse(build);
+    }
+
     /**
      * Records the start of a process, before it applies an entry.
      *

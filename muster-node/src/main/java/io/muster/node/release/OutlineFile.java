@@ -132,8 +132,7 @@ public final class OutlineFile {
     }
 
     /** Returns the label of a release, or null. */
-    @Nullable
-    String label(int group, long release) {
+    public @Nullable String label(int group, long release) {
         byte[] label = release > 0 ? get(group, -release) : null;
         return label == null ? null : new String(label, StandardCharsets.UTF_8);
     }

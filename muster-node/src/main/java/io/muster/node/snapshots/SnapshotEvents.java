@@ -10,9 +10,14 @@ import io.muster.raft.SnapshotMark;
 import io.muster.wire.Call;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.function.ToLongBiFunction;
 
 /** Passes the output of the snapshot thread to the event loop, which alone talks to replicas and peers. */
-public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> requests, NodePorts node)
+public record SnapshotEvents(
+        Mailbox<LoopEvent> events,
+        Mailbox<LoopRequest> requests,
+        NodePorts node,
+        ToLongBiFunction<Integer, SnapshotMark> uncopied)
         implements SnapshotWorker.Outlets {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -25,7 +30,7 @@ public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> req
     @Override
     public void taken(int group, SnapshotMark mark, long retain) {
         LOG.log(Level.DEBUG, () -> "snapshot of group " + group + " at " + mark.last());
-        events.offer(new LoopEvent.SnapshotTaken(group, mark, retain));
+        events.offer(new LoopEvent.SnapshotTaken(group, mark, Math.max(retain, uncopied.applyAsLong(group, mark))));
     }
 
     @Override

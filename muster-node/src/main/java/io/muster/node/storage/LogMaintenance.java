@@ -29,8 +29,19 @@ public final class LogMaintenance implements Duty {
     private final WakeSignal wakeSignal = new WakeSignal();
     private final NodeHealth health;
     private final DiskSpaceMonitor diskMonitor;
+    private final Task task;
 
-    public LogMaintenance(NodeStorage storage, NodeHealth health, DiskSpaceMonitor diskMonitor) {
+    /** Further work for this thread. */
+    public interface Task {
+        /** Does a short part of the work. It is called every second, and soon after {@code wake} has run. */
+        void step(long nowNanos, Runnable wake);
+
+        /** Closes the task's files. */
+        default void close() {}
+    }
+
+    public LogMaintenance(NodeStorage storage, NodeHealth health, DiskSpaceMonitor diskMonitor, Task task) {
+        this.task = task;
         this.log = storage.log();
         this.checkFiles = storage.checkFiles();
         this.health = health;
@@ -51,6 +62,7 @@ public final class LogMaintenance implements Duty {
         ShortTasks.PROCESS.retry();
         checkFiles.run();
         diskMonitor.check();
+        task.step(nowNanos, wakeSignal::wake);
         try {
             log.prepare();
             health.nextSegment();
@@ -80,5 +92,10 @@ public final class LogMaintenance implements Duty {
     @Override
     public void idle(long nowNanos) {
         wakeSignal.park(PERIOD_NANOS);
+    }
+
+    @Override
+    public void close() {
+        task.close();
     }
 }

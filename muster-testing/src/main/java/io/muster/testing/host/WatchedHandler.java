@@ -5,6 +5,7 @@ import io.muster.CommandRejectedException;
 import io.muster.apply.WorkSource;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
+import io.muster.inspect.Rewindable;
 import io.muster.raft.InvariantViolation;
 import io.muster.release.ApplicationCode;
 import io.muster.spi.CommandHandler;
@@ -19,13 +20,14 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A command handler decorator that reports the results and state of one replica incarnation to its
  * {@link ReplicaComparison}.
  */
-final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, Inspectable, WorkSource {
+final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, Inspectable, Rewindable, WorkSource {
     private final CommandHandler replica;
     private final String incarnation;
     private final ReplicaComparison comparison;
@@ -181,6 +183,19 @@ final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, 
     @Override
     public SortedMap<String, Long> digests() {
         return replica.digests();
+    }
+
+    @Override
+    public Rewindable.@Nullable Call callOf(byte[] command) {
+        return Rewindable.of(replica).callOf(command);
+    }
+
+    /** The copy is compared like a replica, so that a rebuild that differs from the past fails the test. */
+    @Override
+    public void withCopy(Consumer<CommandHandler> use) {
+        Rewindable.of(replica)
+                .withCopy(copy ->
+                        use.accept(new WatchedHandler(copy, incarnation + " (rewound)", comparison, scheduler)));
     }
 
     @Override

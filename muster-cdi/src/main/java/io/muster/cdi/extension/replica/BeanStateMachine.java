@@ -17,10 +17,12 @@ import io.muster.codec.state.ObjectState;
 import io.muster.codec.state.Precopy;
 import io.muster.codec.type.Losses;
 import io.muster.codec.type.ZonedTimes;
+import io.muster.codec.view.ArgumentSearch;
 import io.muster.codec.view.Excerpt;
 import io.muster.codec.view.JsonValues;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
+import io.muster.inspect.Rewindable;
 import io.muster.platform.ProbeScope;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
@@ -41,6 +43,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +58,12 @@ import org.jspecify.annotations.Nullable;
  * the same way.
  */
 public final class BeanStateMachine
-        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable, WorkSource {
+        implements CommandHandler,
+                ApplicationCode.Provider,
+                ApplicationBuild.Provider,
+                Inspectable,
+                Rewindable,
+                WorkSource {
     private final Object node;
     private final CommandTable table;
     private String lastCommand = "";
@@ -70,6 +78,7 @@ public final class BeanStateMachine
     private @Nullable Rollback rollback;
 
     private boolean rolledBack;
+    private Consumer<Consumer<CommandHandler>> copies = Rewindable.super::withCopy;
     private Set<Integer> startingWork = Set.of();
     private final ThrownExceptions thrown = new ThrownExceptions();
     private final BeanGroupState state;
@@ -326,6 +335,25 @@ public final class BeanStateMachine
     @Override
     public String describe(byte[] command) {
         return CommandTable.name(command);
+    }
+
+    @Override
+    public Rewindable.Call callOf(byte[] command) {
+        String[] names = CommandTable.name(command).split("[.(]", 3);
+        return new Rewindable.Call(names[0], names[1], excerpt -> {
+            CommandTable.Call call = table.decode(command, 0);
+            return ArgumentSearch.view(excerpt, call.command().method().arguments(), call.arguments());
+        });
+    }
+
+    /** Sets what makes the copies for a rewind. Call it before the node starts. */
+    public void copyWith(Consumer<Consumer<CommandHandler>> factory) {
+        copies = factory;
+    }
+
+    @Override
+    public void withCopy(Consumer<CommandHandler> use) {
+        copies.accept(use);
     }
 
     @Override

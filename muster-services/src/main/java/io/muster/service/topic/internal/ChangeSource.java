@@ -10,6 +10,7 @@ import io.muster.apply.WorkSource;
 import io.muster.codec.view.StateObject;
 import io.muster.codes.ServiceCodes;
 import io.muster.inspect.Inspectable;
+import io.muster.inspect.Rewindable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.service.internal.Driver;
@@ -35,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +48,12 @@ import org.jspecify.annotations.Nullable;
  * which MessagePack never uses, the number of events, and the length and the bytes of each.
  */
 public final class ChangeSource
-        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable, WorkSource {
+        implements CommandHandler,
+                ApplicationCode.Provider,
+                ApplicationBuild.Provider,
+                Inspectable,
+                Rewindable,
+                WorkSource {
 
     private static final int WITH_OUTBOX = 0xC1;
 
@@ -67,6 +74,7 @@ public final class ChangeSource
     private int ordinal;
 
     private final WriteScope scope = new WriteScope();
+    private boolean dropsWork;
     private EventPosition lastWork = EventPosition.START;
 
     /** The numbers of the commands that have started work. The analysis of the code may have missed some. */
@@ -102,7 +110,7 @@ public final class ChangeSource
         } finally {
             started = scope.close();
         }
-        if (!started.isEmpty() && !WorkSource.of(handler).hasRolledBack()) {
+        if (!started.isEmpty() && !dropsWork && !WorkSource.of(handler).hasRolledBack()) {
             seenStarting.add(handler.number(command));
             started.forEach(work -> keep(work, context));
         }
@@ -283,6 +291,21 @@ public final class ChangeSource
     @Override
     public @Nullable String unsavable() {
         return handler.unsavable();
+    }
+
+    @Override
+    public Rewindable.@Nullable Call callOf(byte[] command) {
+        return Rewindable.of(handler).callOf(command);
+    }
+
+    /** The work that the copy's writes start is accepted as it was, and then dropped. */
+    @Override
+    public void withCopy(Consumer<CommandHandler> use) {
+        Rewindable.of(handler).withCopy(copy -> {
+            ChangeSource source = new ChangeSource(copy, List.of());
+            source.dropsWork = true;
+            use.accept(source);
+        });
     }
 
     @Override

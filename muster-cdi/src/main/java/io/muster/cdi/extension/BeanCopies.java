@@ -1,0 +1,102 @@
+package io.muster.cdi.extension;
+
+import io.muster.cdi.extension.model.LocalState;
+import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.Severity;
+import io.muster.cdi.extension.replica.BeanCode;
+import io.muster.cdi.extension.replica.BeanStateMachine;
+import io.muster.cdi.extension.replica.CommandTable;
+import io.muster.cdi.extension.replica.EventQueue;
+import io.muster.cdi.extension.replica.ReplicaInstances;
+import io.muster.cdi.extension.routing.CallRouter;
+import io.muster.codes.DeploymentWarnings;
+import io.muster.inspect.History;
+import io.muster.spi.CommandHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the copy of a group's beans for a rewind. While a thread uses a copy, its calls of a facade reach that copy,
+ * and never a replica.
+ *
+ * <p>A copy gets no {@code @PreDestroy} call, which could close what it shares with the replica.
+ */
+final class BeanCopies {
+    /** The parts of a copy, which are null while it is being made. */
+    record Copy(
+            @Nullable ReplicaInstances instances, @Nullable CallRouter router) {}
+
+    private final Map<Thread, Copy> copies = new ConcurrentHashMap<>();
+    private final MusterLifecycle lifecycle;
+
+    BeanCopies(MusterLifecycle lifecycle) {
+        this.lifecycle = lifecycle;
+    }
+
+    @Nullable
+    Copy current() {
+        return copies.isEmpty() ? null : copies.get(Thread.currentThread());
+    }
+
+    void run(
+            List<ReplicatedBean<?>> beans,
+            LocalState local,
+            Problems checked,
+            Supplier<ReplicaInstances> factory,
+            BeanCode code,
+            Consumer<CommandHandler> use) {
+        beans.forEach(bean -> requireContained(bean.javaClass(), local, checked));
+        String group = beans.getFirst().group();
+        Thread thread = Thread.currentThread();
+        copies.put(thread, new Copy(null, null));
+        try {
+            ReplicaInstances plain = factory.get();
+            copies.put(thread, new Copy(plain, null));
+            plain.inject();
+            plain.recordLocalState(local);
+            BeanStateMachine machine = new BeanStateMachine(
+                    lifecycle,
+                    new CommandTable(group, beans),
+                    beans,
+                    plain,
+                    new EventQueue(group, false, event -> {}),
+                    code);
+            // Every entry is a replay, so none queues an event.
+            machine.opened(Long.MAX_VALUE, Long.MAX_VALUE);
+            copies.put(
+                    thread,
+                    new Copy(
+                            plain,
+                            new CallRouter(
+                                    lifecycle,
+                                    lifecycle::node,
+                                    plain,
+                                    Map.of(group, machine),
+                                    lifecycle.deployment().config().calls(),
+                                    (bean, read) -> false,
+                                    Map.of())));
+            use.accept(machine);
+        } finally {
+            copies.remove(thread);
+        }
+    }
+
+    /** Refuses a bean whose writes are known to reach beyond its own instance. */
+    private static void requireContained(Class<?> bean, LocalState local, Problems checked) {
+        String buffer = local.outsideBuffers().get(bean);
+        boolean fires = checked.each(Severity.WARNING).stream()
+                .anyMatch(warning -> warning.contains(DeploymentWarnings.EVENT_IN_WRITE)
+                        && warning.contains(" " + bean.getSimpleName() + ".")
+                        && warning.contains("replay"));
+        if (buffer != null || fires) {
+            throw History.refusal("a rewind would affect the running application, because a write of "
+                    + bean.getSimpleName() + (fires ? " calls Event.fire" : " fills " + buffer)
+                    + ". Restore a backup into another cluster");
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.muster.codec.view;
+
+import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.shape.Shape;
+import io.muster.codec.type.Masks;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Shows and searches the arguments of a call, without their sensitive values. */
+public final class ArgumentSearch {
+    private ArgumentSearch() {}
+
+    /** Returns an excerpt's view of each argument by name. */
+    public static Map<String, @Nullable Object> view(
+            Excerpt excerpt, ArgumentsCodec codec, @Nullable Object[] arguments) {
+        List<Shape<Object>> shapes = codec.shapes();
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < shapes.size(); i++) {
+            tree.put(
+                    codec.name(i),
+                    codec.isSensitive(i, Masks.NONE) ? Masks.HIDDEN : excerpt.value(shapes.get(i), arguments[i]));
+        }
+        return tree;
+    }
+
+    /** Returns whether a text occurs in the arguments, also in the parts that an excerpt would leave out. */
+    public static boolean contains(Function<Excerpt, Map<String, @Nullable Object>> arguments, String text) {
+        return occurs(arguments.apply(Excerpt.uncut()).values(), text);
+    }
+
+    private static boolean occurs(@Nullable Object tree, String text) {
+        return switch (tree) {
+            case null -> false;
+            case Map<?, ?> map -> occurs(map.keySet(), text) || occurs(map.values(), text);
+            case Collection<?> all -> all.stream().anyMatch(each -> occurs(each, text));
+            default -> !tree.equals(Masks.HIDDEN) && tree.toString().contains(text);
+        };
+    }
+}

@@ -1,0 +1,207 @@
+package io.muster.node.history;
+
+import io.muster.apply.Envelope;
+import io.muster.apply.ReplicatedState;
+import io.muster.log.LogDevice;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.snapshot.SnapshotReader;
+import java.lang.ref.WeakReference;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the applied entries and some snapshots of one group into its archive, in short steps of the maintenance
+ * thread.
+ */
+final class Archiver {
+    private static final long PERIOD_NANOS = 900_000_000L;
+
+    /** How long the log waits for an archiver that does not catch up. The history then has a gap. */
+    private static final long HOLD_NANOS = 10_000_000_000L;
+
+    private static final int STEP_BYTES = 1 << 20;
+
+    /** The number of snapshots within the retention that are kept however little is written. */
+    private static final int STATES = 4;
+
+    private record Copy(SnapshotReader from, LogDevice.File to, HistoryFile result) {}
+
+    final GroupArchive archive;
+    private final LiveLog log;
+    private final long build;
+    private final long retention;
+
+    private volatile long next;
+    private volatile long caughtUpAt;
+    private long goal;
+    private @Nullable CompletableFuture<LiveLog.Page> page;
+    private @Nullable Copy copy;
+    private long copied;
+    private long bytesSinceState;
+
+    // Whether the retained entries may not lead to the newest snapshot, as after a gap or a repair.
+    private boolean interrupted;
+    private long lastRelease;
+    private WeakReference<@Nullable ReplicatedState> followed = new WeakReference<>(null);
+
+    Archiver(GroupArchive archive, LiveLog log, long build, Duration retention, long now) {
+        this.archive = archive;
+        this.log = log;
+        this.build = build;
+        this.retention = retention.toMillis();
+        this.caughtUpAt = now - PERIOD_NANOS;
+    }
+
+    /** Returns how many entries up to an index the log should keep for this archiver. Any thread may call it. */
+    long uncopied(long index, long now) {
+        return now - caughtUpAt < HOLD_NANOS ? index + 1 - Math.max(1, next) : 0;
+    }
+
+    long snapshotBytes() {
+        LiveLog.Snapshot newest = log.snapshot();
+        return newest == null ? 0 : newest.content().bytes();
+    }
+
+    long copyingBytes() {
+        return copy == null ? 0 : copy.result.bytes();
+    }
+
+    /** Copies a page of entries and a chunk of a snapshot. It calls {@code wake} when the next step has work. */
+    void step(long now, long millis, long stateBytesMax, Runnable wake) {
+        LiveLog.Snapshot newest = log.snapshot();
+        if (next == 0) {
+            next = 1
+                    + (archive.lastIndex() > 0 || newest == null
+                            ? archive.lastIndex()
+                            : newest.last().index());
+        }
+        copyEntries(now, wake);
+        ReplicatedState state = log.group.state().state();
+        if (!followed.refersTo(state)) {
+            followed = new WeakReference<>(state);
+            interrupted = true;
+        }
+        if (copy == null && newest != null && newest.content().bytes() <= stateBytesMax && isWanted(newest, millis)) {
+            begin(newest);
+        }
+        if (copy != null) {
+            copyChunk(copy);
+            wake.run();
+        }
+        archive.expire(millis - retention);
+    }
+
+    private void copyEntries(long now, Runnable wake) {
+        if (page != null && page.isDone()) {
+            LiveLog.Page read = page.resultNow();
+            page = null;
+            interrupted |= read.first() > next;
+            keep(read.entries());
+            next = Math.max(next, read.first()) + read.entries().size();
+            goal = read.entries().isEmpty() ? 0 : goal;
+            caughtUpAt = next > goal ? now : caughtUpAt;
+        }
+        if (next > goal && now - caughtUpAt >= PERIOD_NANOS) {
+            goal = log.group.state().applied();
+            caughtUpAt = now;
+        }
+        if (page == null && next <= goal) {
+            page = log.read(next, goal);
+            var unused = page == null ? null : page.thenRun(wake);
+        }
+    }
+
+    private void keep(List<Entry> entries) {
+        if (!entries.isEmpty()) {
+            archive.append(entries, build);
+        }
+        for (Entry entry : entries) {
+            bytesSinceState += entry.bytes();
+            if (entry.kind() == EntryKind.SESSION && Envelope.isRelease(entry.payload())) {
+                lastRelease = entry.index();
+            }
+        }
+    }
+
+    /** Most snapshots of a large state are left out, so that they take no more space than its entries. */
+    private boolean isWanted(LiveLog.Snapshot newest, long millis) {
+        if (interrupted || archive.states.isEmpty()) {
+            return true;
+        }
+        HistoryFile kept = archive.states.lastEntry().getValue();
+        return newest.last().index() > kept.last()
+                && (kept.last() < lastRelease
+                        || bytesSinceState >= newest.content().bytes()
+                        || millis - kept.millis() >= retention / STATES);
+    }
+
+    private void begin(LiveLog.Snapshot snapshot) {
+        SnapshotReader from = log.open(snapshot.last());
+        if (from == null) {
+            return;
+        }
+        try {
+            long index = snapshot.last().index();
+            HistoryFile result = new HistoryFile(
+                    archive.prefix,
+                    true,
+                    index,
+                    index,
+                    snapshot.millis(),
+                    Integer.toUnsignedLong(from.content().checksum()),
+                    false,
+                    from.content().bytes());
+            if (!result.equals(archive.states.get(index))) {
+                copy = new Copy(from, archive.create(archive.temporary("state")), result);
+            }
+            copied = 0;
+            bytesSinceState = 0;
+            interrupted = false;
+        } finally {
+            if (copy == null) {
+                from.close();
+            }
+        }
+    }
+
+    private void copyChunk(Copy running) {
+        byte[] chunk = running.from.piece(copied, STEP_BYTES);
+        running.to.write(copied, ByteBuffer.wrap(chunk));
+        // One large fsync at the end would delay those of the log.
+        running.to.force();
+        copied += chunk.length;
+        if (copied == running.result.bytes()) {
+            close();
+            archive.device.rename(archive.temporary("state"), running.result.path());
+            archive.add(running.result);
+            archive.device.forceDirectory(HistoryFile.DIRECTORY);
+        }
+    }
+
+    /** Discards the work in progress. The next step continues from what the archive holds. */
+    void reset() {
+        close();
+        page = null;
+        next = 0;
+        goal = 0;
+        interrupted = true;
+        archive.deleteIfPresent(archive.temporary("state"));
+        archive.deleteIfPresent(archive.temporary("entries"));
+    }
+
+    void close() {
+        Copy running = copy;
+        copy = null;
+        if (running != null) {
+            try {
+                running.to.close();
+            } finally {
+                running.from.close();
+            }
+        }
+    }
+}

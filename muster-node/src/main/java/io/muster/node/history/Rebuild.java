@@ -1,0 +1,163 @@
+package io.muster.node.history;
+
+import io.muster.ApplyHaltedException;
+import io.muster.ServiceException;
+import io.muster.apply.ApplyLimits;
+import io.muster.apply.Envelope;
+import io.muster.apply.ReplicatedState;
+import io.muster.apply.UnreadableStateException;
+import io.muster.inspect.History;
+import io.muster.node.divergence.ReplicaBuilds;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.node.state.ReleasedState;
+import io.muster.raft.Entry;
+import io.muster.raft.EntryKind;
+import io.muster.release.ApplicationCode;
+import io.muster.release.LocalRelease;
+import io.muster.release.ReleaseLedger;
+import io.muster.spi.CommandHandler;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the retained past of a group to a new handler. It calls no batch hook, and drops what the writes publish. */
+final class Rebuild {
+    private static final int BATCH_ENTRIES = 1024;
+
+    private final Timeline timeline;
+    private final ReplicaBuilds builds;
+    private final LongFunction<@Nullable String> labels;
+    private final long index;
+    private final long millis;
+    private final String moment;
+
+    // Whether a switch has left out idempotency keys that the first state of this rebuild lacks too.
+    private boolean lacksKeys;
+
+    // The last entry that is known to precede the wanted time. The first entry of a term has no time.
+    private long timed;
+
+    Rebuild(
+            Timeline timeline,
+            ReplicaBuilds builds,
+            LongFunction<@Nullable String> labels,
+            long index,
+            @Nullable Instant time) {
+        this.timeline = timeline;
+        this.builds = builds;
+        this.labels = labels;
+        this.index = time == null ? index : timeline.end;
+        this.millis = time == null ? Long.MAX_VALUE : time.isBefore(Instant.EPOCH) ? -1 : time.toEpochMilli();
+        this.moment = time == null ? "index " + index : time.toString();
+    }
+
+    History.Rewound into(CommandHandler handler) {
+        if (index > timeline.end) {
+            throw History.refusal(
+                    "group " + timeline.log.name() + " ends at index " + timeline.end + ". Ask for an earlier one");
+        }
+        Timeline.Start start = timeline.starts().reversed().stream()
+                .filter(each -> each.index() <= index && each.millis() <= millis)
+                .findFirst()
+                .orElseThrow(() -> timeline.missing(moment, -1));
+        ApplicationCode code = ApplicationCode.of(handler);
+        GroupStateMachine live = timeline.log.group.state();
+        LocalRelease release = code != null && live instanceof ReleasedState released
+                ? new LocalRelease(code, released.release().text(), released.release()::nanoTime)
+                : null;
+        ReplicatedState state = new ReplicatedState(timeline.log.name(), handler, ApplyLimits.DEFAULT, release);
+        state.releases().reportProgressTo(timeline.allowance::check);
+        try {
+            timed = start.index();
+            load(start, state);
+            // The decision to void a write comes after that write, and may come after the wanted moment.
+            state.decidedBy(timeline.voidsAfter(start.index())::get);
+            replay(state, code);
+        } catch (IOException | UnreadableStateException | ApplyHaltedException e) {
+            timeline.allowance.check();
+            requireBuild(state);
+            throw new IllegalStateException("the rebuild has failed after index " + state.applied(), e);
+        }
+        timeline.allowance.check();
+        requireBuild(state);
+        if (state.releases().loadedBase() != null) {
+            throw History.refusal(
+                    "a switch of releases was in progress at " + moment + ". Ask for a moment before or after it");
+        }
+        return new History.Rewound(
+                handler, state.applied(), Instant.ofEpochMilli(state.logMillis()), timeline.allowance::check);
+    }
+
+    private void load(Timeline.Start start, ReplicatedState state) throws IOException {
+        if (start.index() == 0) {
+            return;
+        }
+        InputStream stored = start.snapshot() == null ? null : timeline.log.open(start.snapshot());
+        if (stored == null && start.file() != null) {
+            stored = start.file().openState(timeline.archive.device);
+        }
+        if (stored == null) {
+            throw timeline.missing(moment, -1);
+        }
+        try (InputStream in = new FilterInputStream(stored) {
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                timeline.allowance.check();
+                return super.read(target, offset, length);
+            }
+        }) {
+            state.load(in);
+        }
+    }
+
+    private void replay(ReplicatedState state, @Nullable ApplicationCode code) throws IOException {
+        while (state.applied() < index) {
+            Entry entry = timeline.from(state.applied() + 1, index);
+            if (entry == null || entry.index() != state.applied() + 1) {
+                throw timeline.missing(moment, state.applied());
+            }
+            if (HistoryFile.millisOf(entry) > millis) {
+                return;
+            }
+            if (lacksKeys
+                    && entry.kind() == EntryKind.COMMAND
+                    && Envelope.keyOf(entry.payload()) != null
+                    && state.releases().runsActiveRelease()
+                    && state.releases().ledger().pending() == null) {
+                // The write may repeat one whose key is missing, and would then run twice.
+                throw timeline.missing(moment, state.applied());
+            }
+            timed = millis == Long.MAX_VALUE || HistoryFile.millisOf(entry) > 0 ? entry.index() : timed;
+            state.apply(entry);
+            Thread.interrupted();
+            if (state.releases().missingKeys() != 0) {
+                state.releases().loadKeys(null, true);
+                lacksKeys = true;
+            }
+            if (code != null && entry.index() % BATCH_ENTRIES == 0) {
+                code.discardReplay();
+            }
+        }
+    }
+
+    private void requireBuild(ReplicatedState state) {
+        long active = state.releases().ledger().active();
+        if (!state.releases().runsActiveRelease()) {
+            String label = labels.apply(active);
+            throw needs("release " + ReleaseLedger.name(active) + (label == null ? "" : " (" + label + ")"));
+        }
+        HistoryFile file = timeline.archive.holding(timed);
+        long build = file == null || file.tag() == builds.build() ? builds.buildAt(timed) : file.tag();
+        if (active == 0 && build != builds.build()) {
+            throw needs("build " + Long.toHexString(build));
+        }
+    }
+
+    private ServiceException needs(String build) {
+        return History.refusal("group " + timeline.log.name() + " at " + moment + " needs " + build
+                + ", which this node does not run. Start one member with that build, and ask that member");
+    }
+}
