@@ -4,13 +4,16 @@ import io.muster.service.entity.SavedState;
 import io.muster.service.entity.internal.EntityInspection;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The verb {@code entities}. */
-@Command(name = "entities", description = "Lists the saved states of entities, shows one, or deletes one.")
+@Command(name = "entities", description = "Lists or exports the saved states of entities, shows one, or deletes one.")
 final class EntityVerbs implements Runnable {
     private final CommonOptions cli;
 
@@ -41,6 +44,20 @@ final class EntityVerbs implements Runnable {
                         .unwrap(OperationSender.class)
                         .list(SavedState.class, Operation.ENTITIES_LIST.with(type, after, limit));
         cli.output.table(states, "type", "entity=entityId", "shard", "bytes");
+    }
+
+    @Command(name = "export", description = "Downloads the saved states of a type as JSON Lines.")
+    void export(
+            @Parameters(paramLabel = "TYPE") String ofType,
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "0..1",
+                            defaultValue = "-",
+                            description = "Standard output by default.")
+                    Path file,
+            @Mixin ExportFile export)
+            throws IOException {
+        export.save(cli, Operation.EXPORT.named("entity", ofType, "unmasked", export.unmasked), file);
     }
 
     @Command(name = "state", description = "Prints the saved state of an entity, as JSON.")

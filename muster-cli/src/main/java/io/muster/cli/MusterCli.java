@@ -68,10 +68,13 @@ public final class MusterCli extends ClusterVerbs {
     static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
         MusterCli cli = new MusterCli(environment, out, err);
         CommandLine line = new CommandLine(cli);
+        BeanVerbs beans = new BeanVerbs(cli);
         line.addSubcommand(new MemberVerbs(cli))
                 .addSubcommand(new PlacementVerbs(cli))
                 .addSubcommand(new ReleaseVerbs(cli))
-                .addSubcommand(new BeanVerbs(cli))
+                .addSubcommand(beans)
+                .addSubcommand(new CollectionVerbs(cli))
+                .addSubcommand(new ExportVerb(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
                 .addSubcommand(new JobVerbs(cli))
@@ -84,6 +87,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new OutboxVerbs(cli))
                 .addSubcommand(new SqlAheadVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
+        Objects.requireNonNull(line.getSubcommands().get("beans")).addSubcommand(new CallVerb(cli, beans));
         DeclaredVerb.addAll(cli, line);
         VerbGroups.install(line.getCommandSpec().usageMessage());
         line.getCommandSpec()
@@ -124,8 +128,10 @@ public final class MusterCli extends ClusterVerbs {
                     case IllegalArgumentException e -> USAGE;
                     default -> FAILED;
                 };
+        // No token helps if a property has turned the feature off.
+        boolean needsToken = code == DENIED && !describe(failure).contains("muster.management.allow-");
         String message =
-                describe(failure) + (code == DENIED ? ". Pass the token in MUSTER_TOKEN or with --token-file" : "");
+                describe(failure) + (needsToken ? ". Pass the token in MUSTER_TOKEN or with --token-file" : "");
         output.note(json ? Json.write(Map.of("error", message)) : "muster: " + message);
         return code;
     }

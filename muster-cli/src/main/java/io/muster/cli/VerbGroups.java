@@ -12,12 +12,12 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 final class VerbGroups {
     /** The group without verbs takes all that no other names. */
     private static final List<Group> GROUPS = List.of(
-            new Group("Look", "status events metrics config beans state entries streams"),
+            new Group("Look", "status events metrics config beans collections state entries streams"),
             new Group(
                     "Work",
                     "workflows jobs queues schedules stored-schedules topics entities dead-letters outbox locks"),
             new Group("Cluster", "members release rolling-restart transfer drain shards placement weight labels"),
-            new Group("Data", "backup snapshot compact verify log sql-ahead resume"),
+            new Group("Data", "backup export snapshot compact verify log sql-ahead resume"),
             new Group("Other", ""),
             new Group(
                     "Dangerous, because they can discard data", "clock restore repair adopt void unsafe-new-cluster"));

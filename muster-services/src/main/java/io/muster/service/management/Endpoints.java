@@ -49,13 +49,6 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
         SILENT
     }
 
-    /** A parameter that holds JSON. It goes in the body, so that no access log has it. */
-    record Value(String json) {
-        Value {
-            Json.parseExactly(json);
-        }
-    }
-
     static URI address(String text) {
         String url = text.strip().replaceAll("(/muster)?/*$", "");
         URI uri = URI.create((url.contains("://") ? url : "http://" + url) + "/muster/");
@@ -125,7 +118,8 @@ record Endpoints(HttpClient http, List<URI> addresses, String token, Duration ti
      * Sends a call, and returns the response's body. A change is repeated on another node only if it has certainly had
      * no effect.
      */
-    InputStream open(Operation.Call call) {
+    @Override
+    public InputStream open(Operation.Call call) {
         String method = call.operation().method();
         List<String> failures = new ArrayList<>();
         ManagementException refused = null;

@@ -3,6 +3,7 @@ package io.muster.service.management;
 import io.muster.Outcome;
 import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
+import io.muster.service.internal.operations.OperationSender;
 import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.RetryStep;
 import io.muster.service.workflow.StartOptions;
@@ -295,7 +296,7 @@ public final class WorkflowOperations {
                 .or(() -> options.timeLimit().map(limit -> limit.toMillis() + "ms"))
                 .orElse(null);
         List<@Nullable Object> parameters = new ArrayList<>();
-        add(parameters, "input", input == null ? null : new Endpoints.Value(input));
+        add(parameters, "input", input == null ? null : new OperationSender.Value(input));
         add(parameters, "delay", options.delay().toMillis() + "ms", "deadline", deadline);
         add(
                 parameters,
@@ -333,7 +334,7 @@ public final class WorkflowOperations {
     private static @Nullable Object[] message(String type, String key, String nameParameter, Message message) {
         List<@Nullable Object> parameters = new ArrayList<>();
         add(parameters, "type", type, "key", key, nameParameter, message.name());
-        add(parameters, "value", new Endpoints.Value(message.json()), "valueType", message.valueType());
+        add(parameters, "value", new OperationSender.Value(message.json()), "valueType", message.valueType());
         add(parameters, "idempotencyKey", message.idempotencyKey());
         return parameters.toArray();
     }

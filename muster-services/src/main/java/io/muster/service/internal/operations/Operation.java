@@ -100,6 +100,34 @@ public enum Operation {
             "beans/export",
             "bean! group local",
             "Streams a bean as JSON from one moment, with sensitive values masked.")),
+    BEANS_WRITES(
+            read("beans/writes", "bean! group", "Lists the writes of a bean.").needs(ADMIN)),
+    BEANS_CALL(change(
+            "beans/call",
+            "bean! method! group idempotencyKey! input lines dryRun",
+            "Runs a write with an array of arguments; needs muster.management.allow-writes.")),
+    COLLECTIONS(read("collections", "after limit local", "Lists the collections that have entries, by name.")
+            .needs(ADMIN)),
+    COLLECTIONS_ENTRIES(
+            read("collections/entries", "name! offset limit local", "Lists a page of the entries of a collection.")
+                    .needs(ADMIN)),
+    COLLECTIONS_ENTRY(read(
+                    "collections/entry",
+                    "name! key local",
+                    "Looks up one key of a collection; the page is empty if the key is absent.")
+            .needs(ADMIN)),
+    COLLECTIONS_PUT(change(
+            "collections/put",
+            "name! ifAbsent idempotencyKey! input lines dryRun",
+            "Puts an object with key and value into a map or set; needs muster.management.allow-writes.")),
+    COLLECTIONS_REMOVE(change(
+            "collections/remove",
+            "name! idempotencyKey! input!",
+            "Removes the key of an object from a map or set; needs muster.management.allow-writes.")),
+    EXPORT(change(
+            "export",
+            "unmasked local bean group collection entity",
+            "Streams all beans, collections and entity states as JSON Lines, or only the named ones.")),
     CONFIG(read("config", "", "Lists this node's configuration with sources; secrets are masked.")),
     EVENTS_RECENT(read("events/recent", "after type", "Lists this node's last 1,024 events.")),
     EVENTS(read("events", "after type", "Streams this node's events for a minute; honors Last-Event-ID.")),

@@ -30,13 +30,17 @@ final class Arguments {
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
     /** The parameters that hold JSON. They are kept out of the audit trail, which the monitor role can read. */
-    private static final Set<String> JSON = Set.of("input", "value");
+    private static final Set<String> JSON = Set.of("input", "value", "lines");
 
     private static final String ATTRIBUTE = "attribute";
 
     private final Map<String, String> documents = new TreeMap<>();
     final Map<String, String> attributes = new TreeMap<>();
     final Map<String, String> values = new TreeMap<>();
+
+    /** What a route adds to the audit log, but not to the event that the monitor role can read. */
+    final Map<String, Object> details = new TreeMap<>();
+
     final ApiRequest request;
     final Access.Caller caller;
 

@@ -49,7 +49,11 @@ public final class BeanRoutes {
         return ReplicaAccess.of(node.administration()).orElseThrow();
     }
 
-    private List<String> namesIn(String group) {
+    BeanExports exports() {
+        return exports;
+    }
+
+    List<String> namesIn(String group) {
         try {
             return replicas().stateNames(group);
         } catch (IllegalArgumentException | GroupException deletedMeanwhile) {
@@ -57,11 +61,11 @@ public final class BeanRoutes {
         }
     }
 
-    private List<String> groups(Arguments in) {
+    List<String> groups(Arguments in) {
         return in.text("group").isEmpty() ? node.groups() : List.of(ClusterRoutes.group(node, in));
     }
 
-    private <T> T read(Arguments in, String group, BiFunction<List<StateObject>, Long, T> query) {
+    <T> T read(Arguments in, String group, BiFunction<List<StateObject>, Long, T> query) {
         return replicas()
                 .read(group, in.flag("local") ? Consistency.LOCAL : Consistency.LINEARIZABLE, in.timeout(), query);
     }
@@ -85,7 +89,7 @@ public final class BeanRoutes {
         return new BeanInfo(bean.name(), group, fields);
     }
 
-    private String groupOfBean(Arguments in) {
+    String groupOfBean(Arguments in) {
         String bean = in.text("bean");
         List<String> found = groups(in).stream()
                 .filter(group -> namesIn(group).contains(bean))
@@ -111,7 +115,7 @@ public final class BeanRoutes {
         return Names.shown(names.toString(), 400);
     }
 
-    private <T> T readBean(Arguments in, String group, BiFunction<StateObject, Long, T> query) {
+    <T> T readBean(Arguments in, String group, BiFunction<StateObject, Long, T> query) {
         return read(
                 in,
                 group,

@@ -48,6 +48,9 @@ public final class ManagementApi {
             "queues.js",
             "jobs.js",
             "beans.js",
+            "collections.js",
+            "exports.js",
+            "writes.js",
             "problems.js",
             "chart.js",
             "work.js",
@@ -139,7 +142,10 @@ public final class ManagementApi {
             if (!node.config().client()) {
                 all.addAll(new ServiceRoutes(services).routes());
                 all.addAll(new InspectionRoutes(services).routes());
-                all.addAll(new BeanRoutes(node).routes());
+                BeanRoutes beans = new BeanRoutes(node);
+                all.addAll(beans.routes());
+                all.addAll(new DataRoutes(services, beans).routes());
+                all.addAll(new WriteRoutes(services, beans).routes());
             }
             all.forEach(route -> routes.put(route.declared().path(), route));
         }
@@ -292,6 +298,7 @@ public final class ManagementApi {
         if (admitted && !arguments.request.method().equals("GET")) {
             events.add(ManagementEvent.CHANGE, entry);
         }
+        entry.putAll(arguments.details);
         long skipped = unlogged.getAndSet(0);
         if (skipped > 0) {
             entry.put("refusalsNotLogged", skipped);

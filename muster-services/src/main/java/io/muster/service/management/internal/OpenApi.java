@@ -25,6 +25,8 @@ final class OpenApi {
             Map.entry("attribute", "name=value; it may be repeated."),
             Map.entry("input", "JSON text in the query, or any value as a member of the body."),
             Map.entry("value", "JSON text in the query, or any value as a member of the body."),
+            Map.entry("lines", "Instead of input, an object of up to 10,000 inputs by line number."),
+            Map.entry("unmasked", "Includes sensitive values; needs muster.management.allow-unmasked."),
             Map.entry("deadline", "A time such as 2026-01-31T12:00:00Z, or a duration after the delay."),
             Map.entry("after", "Where the previous page or stream ended."),
             Map.entry("limit", "The page size, 1 to 1000; 100 by default."),
@@ -78,7 +80,9 @@ final class OpenApi {
     private Map<String, Object> operation(Route route) {
         String type = route.result() == byte[].class
                 ? "application/octet-stream"
-                : route.result() == String.class ? "text/event-stream" : "application/json";
+                : route.result() == String.class
+                        ? "text/event-stream"
+                        : route.result() == DataExport.class ? BeanExports.LINES : "application/json";
         Object result = schema(route.result());
         return object(
                 "operationId", route.declared().path().replaceAll("\\W", "_"),
@@ -113,7 +117,7 @@ final class OpenApi {
                 switch (name) {
                     case "limit", "weight", "slot", "priority", "concurrency", "keyConcurrency", "capacity" ->
                         "integer";
-                    case "learner", "dryRun", "all", "create" -> "boolean";
+                    case "learner", "dryRun", "all", "unmasked", "ifAbsent", "create" -> "boolean";
                     default -> "string";
                 };
         return object(

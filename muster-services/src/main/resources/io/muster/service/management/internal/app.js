@@ -2,6 +2,7 @@
 import { PAGE, actions, badge, banner, byId, call, element, fact, link, pager, refresh, show, state, table, time } from './common.js';
 import { beanData } from './beans.js';
 import { chart } from './chart.js';
+import { collections } from './collections.js';
 import { entities } from './entities.js';
 import { execution } from './execution.js';
 import { jobs } from './jobs.js';
@@ -213,6 +214,7 @@ const VIEWS = [
   { id: 'overview', title: 'Overview', draw: overview },
   { id: 'remedy', tab: 'overview', path: /^#\/remedy\//, draw: remedy },
   { id: 'beans', title: 'Beans', draw: beanData, admin: true },
+  { id: 'collections', title: 'Collections', draw: collections, service: 'collections', admin: true },
   { id: 'workflows', title: 'Workflows', draw: workflows, service: 'workflows' },
   { id: 'execution', tab: 'workflows', path: /^#\/workflows\/[^/]+\/./, draw: execution, service: 'workflows' },
   { id: 'jobs', title: 'Jobs', draw: jobs, service: 'workflows' },

@@ -1,24 +1,25 @@
 // The data of the beans. It loads only on request, because each read is audited and may make writes wait.
-import { PAGE, actions, button, byId, call, element, send, show, table } from './common.js';
+import { PAGE, actions, button, byId, call, element, show, table } from './common.js';
+import { DOCUMENT, download } from './exports.js';
+import { askCall } from './writes.js';
 
 const INLINE = 120;
 let beans = null;
 let chosen = null;
 let requests = 0;
-let download = null;
 
 const scope = ({ name, group }) => ({ bean: name, group, local: byId('bean-local').checked });
 const count = number => number.toLocaleString();
 const problem = error => element('p', 'cause', error.message);
 
-function json(value) {
+export function json(value) {
   const text = JSON.stringify(value);
   if (text.length <= INLINE) return element('code', '', text);
   return element('details', '', element('summary', '', element('code', '', text)), element('pre', '', JSON.stringify(value, null, 2)));
 }
 
 /** Shows a key as the look-up takes it, which is without quotes for a text. */
-const key = value => typeof value === 'string' && value ? element('code', '', value) : json(value);
+export const key = value => typeof value === 'string' && value ? element('code', '', value) : json(value);
 
 async function list() {
   beans = [];
@@ -29,7 +30,9 @@ async function list() {
     return;
   }
   byId('bean-list').replaceChildren(...beans.flatMap(bean => [
-    element('h3', '', bean.name, element('span', 'muted', bean.group), actions(button('Export', '', () => exportBean(bean)))),
+    element('h3', '', bean.name, element('span', 'muted', bean.group), actions(
+      button('Call a write', '', () => askCall(bean, reload)),
+      button('Export', '', () => download(bean.name + '.json', 'beans/export', scope(bean), DOCUMENT)))),
     table(bean.fields, 'It has no saved fields.', {
       Field: field => button(field.name, 'link', () => choose(bean, field)),
       Type: field => element('span', 'muted', field.type),
@@ -77,52 +80,6 @@ function find(text) {
   load('beans/entry', { key: text }, found => [
     entries(found, 'The field has no such key.'),
     element('p', 'buttons', element('span', 'muted', `index ${count(found.appliedIndex)}`), button('All entries', '', () => choose(chosen.bean, chosen.field)))]);
-}
-
-/** Reads an export, whose first line states its number of lines. */
-async function receive(response, report) {
-  const reader = response.body.getReader();
-  const parts = [];
-  let head = '';
-  let total = 0;
-  let lines = 0;
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-    // The browser may keep a blob on disk.
-    parts.push(new Blob([chunk.value]));
-    if (!total) {
-      head += new TextDecoder().decode(chunk.value.subarray(0, 1024));
-      total = Number(/,"lines":(\d+),"fields":/.exec(head)?.[1] ?? 0);
-    }
-    for (let at = chunk.value.indexOf(10); at >= 0; at = chunk.value.indexOf(10, at + 1)) lines++;
-    if (total) report(lines / total);
-  }
-  if (!total || lines !== total) throw new Error('the download broke off');
-  return new Blob(parts, { type: 'application/json' });
-}
-
-async function exportBean(bean) {
-  if (download) return;
-  download = new AbortController();
-  const text = element('div', '', `Exporting ${bean.name}…`);
-  const bar = element('progress', '');
-  const stop = element('p', 'buttons', button('Stop', '', () => download.abort()));
-  byId('bean-export').replaceChildren(text, bar, stop);
-  byId('bean-export').hidden = false;
-  try {
-    const file = await receive(await send('beans/export', scope(bean), 'POST', undefined, download.signal), share => {
-      bar.value = share;
-      text.textContent = `Exporting ${bean.name}: ${Math.floor(100 * share)}%`;
-    });
-    const href = URL.createObjectURL(file);
-    Object.assign(element('a', ''), { href, download: bean.name + '.json' }).click();
-    setTimeout(() => URL.revokeObjectURL(href), 60_000);
-    text.textContent = `Exported ${bean.name}.json: ${count(file.size)} bytes`;
-  } catch (error) {
-    text.textContent = `${bean.name} was not exported: ${download.signal.aborted ? 'stopped' : error.message}`;
-    bar.remove();
-  }
-  stop.remove();
-  download = null;
 }
 
 function reload() {

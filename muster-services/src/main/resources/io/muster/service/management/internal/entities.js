@@ -1,5 +1,6 @@
 // The entities of one type that have a saved state, and the state of one.
 import { PAGE, actions, byId, call, element, link, pager, refresh, show, state, table } from './common.js';
+import { askExport } from './exports.js';
 
 let chosen = null;
 
@@ -14,6 +15,7 @@ export function showEntities(type) {
 
 export async function entities() {
   const type = byId('entity-type').value.trim();
+  byId('entity-id').disabled = !type;
   const rows = await (type ? call('entities/list', { type, after: state.after.entities ?? '', limit: PAGE })
     : call('entities/states', { limit: PAGE }));
   show('entity-list', table(rows, 'No entity has a saved state.', {
@@ -30,3 +32,11 @@ export async function entities() {
 }
 
 byId('entity-type').onchange = ({ target }) => showEntities(target.value);
+byId('entity-id').onchange = ({ target }) => {
+  chosen = target.value ? { type: byId('entity-type').value.trim(), id: target.value } : null;
+  refresh();
+};
+byId('entity-export').onclick = () => {
+  const entity = byId('entity-type').value.trim();
+  askExport(entity || 'entities', { entity });
+};

@@ -14,7 +14,7 @@ export function inputBody(text) {
   return `{"input":${text}}`;
 }
 
-/** Shows fields of the form { name, label, value, hint, options, json }, and stays open if submit fails. */
+/** Shows fields of the form { name, label, value, hint, options, json }, and stays open if submit fails. It may return { notice }. */
 export function ask(title, action, fields, submit) {
   const controls = fields.map(control);
   byId('ask-title').textContent = title;
@@ -25,9 +25,9 @@ export function ask(title, action, fields, submit) {
     event.preventDefault();
     byId('ask-submit').disabled = true;
     try {
-      await submit(Object.fromEntries(controls.map(each => [each.name, each.value.trim()])));
+      const outcome = await submit(Object.fromEntries(controls.map(each => [each.name, each.value.trim()])));
       byId('ask').close();
-      banner('notice', `${action}: done`);
+      banner('notice', outcome?.notice ?? `${action}: done`);
     } catch (error) {
       banner('ask-outcome', error.message);
     }

@@ -1,0 +1,292 @@
+package io.muster.service.management.internal;
+
+import io.muster.BulkResult;
+import io.muster.CommandRejectedException;
+import io.muster.CommandResult;
+import io.muster.CommandTimeoutException;
+import io.muster.Group;
+import io.muster.MusterException;
+import io.muster.MusterNode;
+import io.muster.WriteOptions;
+import io.muster.codec.view.JsonWrite;
+import io.muster.json.Json;
+import io.muster.json.JsonText;
+import io.muster.service.Services;
+import io.muster.service.collection.internal.DataModule;
+import io.muster.service.collection.internal.MapCorrection;
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Names;
+import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.operations.Operation;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that call the writes of beans and change maps. All input of a request is checked before any is sent. */
+public final class WriteRoutes {
+    private static final int LINES_MAX = 10_000;
+    private static final int FAILURES_SHOWN = 10;
+    private static final int KEY_MAX = 200;
+
+    /** More than a log entry adds to each of its parts. */
+    private static final int PART_OVERHEAD = 32;
+
+    /** A write of a bean. Each parameter is a type and a name. */
+    public record WriteInfo(String signature, List<String> parameters) {}
+
+    /**
+     * The outcome of a request.
+     *
+     * @param done the calls that have returned, or the entries that were put or removed
+     * @param skipped the entries that were left as they are
+     * @param failed the calls that have thrown
+     * @param failures the first few exceptions
+     * @param result the masked result of a single call
+     */
+    public record Written(
+            long done,
+            long skipped,
+            long failed,
+            List<String> failures,
+            @Nullable Object result) {
+        static Written of(long done, long all) {
+            return new Written(done, all - done, 0, List.of(), null);
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Call(String where, byte[] command) {}
+
+    private final Services services;
+    private final MusterNode node;
+    private final BeanRoutes beans;
+
+    WriteRoutes(Services services, BeanRoutes beans) {
+        this.services = services;
+        this.node = services.node();
+        this.beans = beans;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.list(Operation.BEANS_WRITES, WriteInfo.class, in -> writes(in).stream()
+                        .map(WriteRoutes::info)
+                        .toList()),
+                guarded(Operation.BEANS_CALL, this::call),
+                guarded(Operation.COLLECTIONS_PUT, this::put),
+                guarded(Operation.COLLECTIONS_REMOVE, this::remove));
+    }
+
+    private Route guarded(Operation operation, Function<Arguments, Written> action) {
+        return Route.of(operation, Written.class, in -> {
+            Access.requireEnabled(node, ServiceKeys.MANAGEMENT_ALLOW_WRITES, "writes through the management API");
+            if (in.text("idempotencyKey").getBytes(StandardCharsets.UTF_8).length > KEY_MAX) {
+                throw in.invalid("idempotencyKey", "at most " + KEY_MAX + " bytes");
+            }
+            Written written = action.apply(in);
+            in.details.putAll(Map.of("done", written.done, "skipped", written.skipped, "failed", written.failed));
+            return written;
+        });
+    }
+
+    private static WriteInfo info(JsonWrite write) {
+        return new WriteInfo(
+                write.signature(),
+                write.parameters().stream()
+                        .map(each -> each.type() + " " + each.name())
+                        .toList());
+    }
+
+    private List<JsonWrite> writes(Arguments in) {
+        return beans.readBean(in, beans.groupOfBean(in), (bean, index) -> bean.writes())
+                .get();
+    }
+
+    private JsonWrite method(Arguments in) {
+        String name = in.text("method").replace(" ", "");
+        List<JsonWrite> all = writes(in);
+        List<JsonWrite> named = all.stream()
+                .filter(write -> write.name().equals(name) || write.signature().equals(name))
+                .toList();
+        List<JsonWrite> fitting = named.size() > 1 && tree(in, "input") instanceof List<?> given
+                ? named.stream()
+                        .filter(write -> write.parameters().size() == given.size())
+                        .toList()
+                : named;
+        if (fitting.size() != 1) {
+            List<String> choices = (named.isEmpty() ? all : named)
+                    .stream().map(JsonWrite::signature).toList();
+            throw in.invalid("method", "one of the writes " + Names.shown(choices.toString(), 1000));
+        }
+        return fitting.getFirst();
+    }
+
+    private Written call(Arguments in) {
+        JsonWrite write = method(in);
+        List<Call> calls = checked(in, (where, line) -> new Call(where, write.encode(arguments(write, line))));
+        if (in.flag("dryRun")) {
+            return Written.of(0, calls.size());
+        }
+        Group group = node.group(beans.groupOfBean(in));
+        List<String> failures = new ArrayList<>();
+        List<String> results = new ArrayList<>();
+        List<Long> indexes = new ArrayList<>();
+        in.details.put("indexes", indexes);
+        inEntries(in, calls, call -> call.command.length, (part, options) -> {
+            BulkResult<byte[]> outcomes = send(group, part, options);
+            indexes.add(outcomes.index());
+            for (int i = 0; i < part.size(); i++) {
+                try {
+                    Object result = write.decoder().open(outcomes.get(i), outcomes.index());
+                    if (calls.size() == 1) {
+                        results.add(write.show(result));
+                    }
+                } catch (Throwable thrown) {
+                    failures.add(part.get(i).where + write.name() + " threw " + Names.shown(thrown.toString(), 500));
+                }
+            }
+        });
+        return new Written(
+                calls.size() - failures.size(),
+                0,
+                failures.size(),
+                failures.stream().limit(FAILURES_SHOWN).toList(),
+                results.isEmpty() ? null : Json.parseExactly(results.getFirst()));
+    }
+
+    private static BulkResult<byte[]> send(Group group, List<Call> calls, WriteOptions options) {
+        if (calls.size() > 1) {
+            return group.callAll(calls.stream().map(Call::command).toList(), options);
+        }
+        CommandResult result = group.call(calls.getFirst().command, options);
+        return new BulkResult<>(result.index(), List.<Callable<byte[]>>of(result::bytes));
+    }
+
+    /** Returns an array as it is. A line of an export gives its value, after its key if the write takes both. */
+    private static List<?> arguments(JsonWrite write, @Nullable Object line) {
+        if (line instanceof List<?> given) {
+            return given;
+        }
+        if (line instanceof Map<?, ?> entry && entry.containsKey("value")) {
+            return write.parameters().size() > 1 && entry.containsKey("key")
+                    ? Arrays.asList(entry.get("key"), entry.get("value"))
+                    : Collections.singletonList(entry.get("value"));
+        }
+        throw new IllegalArgumentException(
+                "the arguments are no JSON array. Give " + info(write).parameters());
+    }
+
+    private MapCorrection map(Arguments in) {
+        return ((DataModule) services.collections()).correct(in.text("name"));
+    }
+
+    private Written put(Arguments in) {
+        MapCorrection map = map(in);
+        boolean overwrite = !in.flag("ifAbsent");
+        List<MapCorrection.Entry> entries = checked(in, (where, line) -> map.entry(entry(line)));
+        AtomicLong done = new AtomicLong();
+        if (entries.size() == 1) {
+            in.details.put("key", map.show(entries.getFirst().key()));
+        }
+        if (!in.flag("dryRun")) {
+            inEntries(
+                    in,
+                    entries,
+                    MapCorrection.Entry::size,
+                    (part, options) -> done.addAndGet(map.put(part, overwrite, options)));
+        }
+        return Written.of(done.get(), entries.size());
+    }
+
+    private Written remove(Arguments in) {
+        MapCorrection map = map(in);
+        Bytes key = map.key(entry(tree(in, "input")).get("key"));
+        in.details.put("key", map.show(key));
+        return Written.of(map.remove(key, options(in, 0, in.timeout())), 1);
+    }
+
+    private static Map<?, ?> entry(@Nullable Object line) {
+        if (line instanceof Map<?, ?> entry) {
+            return entry;
+        }
+        throw new IllegalArgumentException("the entry is no JSON object. Give {\"key\": ..., \"value\": ...}");
+    }
+
+    private static @Nullable Object tree(Arguments in, String name) {
+        return in.json(name).isEmpty() ? null : JsonText.parseKeepingDoubles(in.json(name));
+    }
+
+    /** Converts {@code input}, or each of {@code lines}. The function also gets the prefix of messages about it. */
+    private static <T> List<T> checked(Arguments in, BiFunction<String, @Nullable Object, T> convert) {
+        Map<String, @Nullable Object> lines = new LinkedHashMap<>();
+        if (in.json("lines").isEmpty()) {
+            lines.put("", in.json("input").isEmpty() ? List.of() : tree(in, "input"));
+        } else if (in.json("input").isEmpty()
+                && tree(in, "lines") instanceof Map<?, ?> numbered
+                && numbered.size() <= LINES_MAX
+                && numbered.keySet().stream()
+                        .allMatch(number -> number.toString().matches("\\d{1,18}"))) {
+            numbered.forEach((number, line) -> lines.put("line " + number + ": ", line));
+        } else {
+            throw new Rejection(
+                    400,
+                    "give either 'input', or 'lines' as an object of at most " + LINES_MAX + " inputs by line number");
+        }
+        List<T> converted = new ArrayList<>();
+        lines.forEach((where, line) -> {
+            if (line instanceof Map<?, ?> entry && Boolean.TRUE.equals(entry.get("partial"))) {
+                throw new Rejection(400, where + "a part of this entry is masked or left out. Use an unmasked export");
+            }
+            try {
+                converted.add(convert.apply(where, line));
+            } catch (IllegalArgumentException | CommandRejectedException e) {
+                throw new Rejection(400, where + e.getMessage());
+            }
+        });
+        return converted;
+    }
+
+    /** Writes items in as few log entries as is safe. A repeated request splits them alike, and so runs none twice. */
+    private <T> void inEntries(
+            Arguments in, List<T> items, ToIntFunction<T> size, BiConsumer<List<T>, WriteOptions> write) {
+        long deadline = Waits.deadline(node.host(), in.timeout());
+        int from = 0;
+        while (from < items.size()) {
+            int room = node.config().limits().commandSize() / 2 - size.applyAsInt(items.get(from));
+            int to = from + 1;
+            while (to < items.size() && size.applyAsInt(items.get(to)) + PART_OVERHEAD <= room) {
+                room -= size.applyAsInt(items.get(to++)) + PART_OVERHEAD;
+            }
+            try {
+                write.accept(
+                        items.subList(from, to),
+                        options(in, from, Waits.max(Waits.left(node.host(), deadline), Duration.ofMillis(1))));
+            } catch (MusterException e) {
+                throw from == 0
+                        ? e
+                        : new CommandTimeoutException(
+                                "the first " + from + " lines of the request were written, and then: " + e.getMessage(),
+                                null);
+            }
+            from = to;
+        }
+    }
+
+    private static WriteOptions options(Arguments in, int position, Duration timeout) {
+        return WriteOptions.of(timeout)
+                .withIdempotencyKey("muster-admin/" + position + "/" + in.text("idempotencyKey"));
+    }
+}
