@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,9 @@ final class TestNode implements AutoCloseable {
 
     /** A setting of the tests that adds topics. */
     static final String TOPICS = "test.topics";
+
+    /** A setting of the tests that adds collections. */
+    static final String COLLECTIONS = "test.collections";
 
     static final AtomicInteger REPORTS = new AtomicInteger();
     static final AtomicBoolean MAIL_WORKS = new AtomicBoolean();
@@ -121,11 +125,14 @@ final class TestNode implements AutoCloseable {
         all.putAll(own);
         boolean outbox = all.remove(OUTBOX) != null;
         boolean topics = all.remove(TOPICS) != null;
+        List<Service> enabled = new ArrayList<>(List.of(Service.ENTITIES, Service.WORKFLOWS));
+        enabled.add(outbox ? Service.OUTBOX : topics ? Service.TOPICS : Service.LOCKS);
+        if (all.remove(COLLECTIONS) != null) {
+            enabled.add(Service.COLLECTIONS);
+        }
         MusterNode.Builder builder = MusterNode.builder().group("default", machine == null ? sum : machine);
         all.forEach(builder::property);
-        services = outbox || topics
-                ? Services.start(builder, Service.ENTITIES, Service.WORKFLOWS, outbox ? Service.OUTBOX : Service.TOPICS)
-                : Services.start(builder, Service.LOCKS, Service.ENTITIES, Service.WORKFLOWS);
+        services = Services.start(builder, enabled.toArray(Service[]::new));
         ManagementApi api = new ManagementApi(
                 services, key -> Optional.ofNullable(all.get(key)).map(value -> new Setting(key, value, "test")));
         services.schedules().register("report", Schedule.every(Duration.ofDays(1)), run -> REPORTS.incrementAndGet());
