@@ -50,6 +50,9 @@ final class DataState implements ServiceLogic<DataCommand, DataReply> {
 
     @Override
     public int level(DataCommand command) {
+        if (command instanceof DataCommand.WithClaims claimed) {
+            return Math.max(Levels.QUEUES_AND_LATCHES, level(claimed.command()));
+        }
         Added added = command.getClass().getAnnotation(Added.class);
         if (added != null) {
             return added.level();
