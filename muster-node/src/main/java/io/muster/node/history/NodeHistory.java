@@ -73,7 +73,7 @@ public final class NodeHistory implements History {
                         : builds.of(log.id());
                 sources.put(name, new Source(log, retention.follow(log, known.build()), known));
             }
-        });
+        }); retention.recover();
     }
 
     private Source source(String group) {
