@@ -412,6 +412,7 @@
 
   <!-- The command line uses the API, the management client and JSON. -->
   <subpackage name="cli">
+    <allow class="io.muster.inspect.History"/>
     <allow pkg="picocli"/>
     <allow pkg="org.msgpack"/>
     <allow pkg="io.muster" exact-match="true"/>

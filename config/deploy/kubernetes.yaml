@@ -106,6 +106,8 @@ spec:
               value: 2m
             - name: MUSTER_NODE_ADVERTISE
               value: $(MUSTER_NODE_ID).stock-peers:9993
+            - name: MUSTER_HISTORY_RETENTION # how far back "muster rewind" reaches
+              value: 1h
             - name: MUSTER_DATA_DIR
               value: /data/muster
             - name: MUSTER_AUTH_SECRET_FILE

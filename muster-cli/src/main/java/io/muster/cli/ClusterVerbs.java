@@ -3,6 +3,7 @@ package io.muster.cli;
 import io.muster.Administration;
 import io.muster.Backup;
 import io.muster.Member;
+import io.muster.inspect.History;
 import io.muster.json.Json;
 import io.muster.service.internal.operations.Operation;
 import io.muster.service.internal.operations.OperationSender;
@@ -63,6 +64,9 @@ class ClusterVerbs extends OfflineVerbs {
                         node.services().contains("workflows") || node.services().contains("entities"));
         work.ifPresent(counts -> fields.put("work", counts));
         latest.ifPresent(sample -> fields.put("clients", sample.clients()));
+        List<History.Span> history = ifOffered(
+                () -> client().unwrap(OperationSender.class).list(History.Span.class, Operation.HISTORY.with()));
+        fields.put("history", history);
         output.either(fields, () -> {
             problems.forEach(problem -> output.line("! " + problem.summary() + " [" + problem.remedy() + "]"));
             work.ifPresent(counts -> output.line("work: " + counts.summary()));
@@ -81,6 +85,7 @@ class ClusterVerbs extends OfflineVerbs {
             output.line("further node failures that the cluster can take: " + node.failuresTolerated());
             ifOffered(() -> client().releaseOperations().status())
                     .forEach(status -> output.line(ReleaseVerbs.summary(status)));
+            HistoryVerb.summarize(history, output);
             output.table(
                     node.groups(),
                     "group",

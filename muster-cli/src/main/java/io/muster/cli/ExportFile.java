@@ -31,10 +31,19 @@ final class ExportFile {
     @Option(names = "--force", description = "Replaces an existing file.")
     boolean force;
 
+    /** Writes an export, and returns its number of entries. */
+    interface Content {
+        long writeTo(Writer out) throws IOException;
+    }
+
     /** Saves the response in a file that only its owner can read, or prints it if the file is {@code -}. */
     void save(CommonOptions cli, Operation.Call call, Path file) throws IOException {
+        save(cli, file, out -> download(cli, call, out));
+    }
+
+    void save(CommonOptions cli, Path file, Content content) throws IOException {
         if (file.toString().equals("-")) {
-            download(cli, call, cli.output.out());
+            content.writeTo(cli.output.out());
             return;
         }
         if (Files.exists(file) && !(force && Files.isRegularFile(file))) {
@@ -45,7 +54,7 @@ final class ExportFile {
         try {
             long entries;
             try (Writer out = Files.newBufferedWriter(partial)) {
-                entries = download(cli, call, out);
+                entries = content.writeTo(out);
             }
             FileRetries.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
             cli.output.result(
@@ -55,7 +64,7 @@ final class ExportFile {
         }
     }
 
-    private static long download(CommonOptions cli, Operation.Call call, Writer out) throws IOException {
+    static long download(CommonOptions cli, Operation.Call call, Writer out) throws IOException {
         OperationSender sender = cli.client().unwrap(OperationSender.class);
         DoubleConsumer progress = cli.output.share("exporting");
         Tally tally = new Tally();

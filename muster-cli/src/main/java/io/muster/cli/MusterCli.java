@@ -75,6 +75,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(beans)
                 .addSubcommand(new CollectionVerbs(cli))
                 .addSubcommand(new ExportVerb(cli))
+                .addSubcommand(new RewindVerb(cli))
                 .addSubcommand(new ScheduleVerbs(cli))
                 .addSubcommand(new WorkflowVerbs(cli))
                 .addSubcommand(new JobVerbs(cli))
@@ -88,6 +89,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new SqlAheadVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));
         Objects.requireNonNull(line.getSubcommands().get("beans")).addSubcommand(new CallVerb(cli, beans));
+        Objects.requireNonNull(line.getSubcommands().get("beans")).addSubcommand(new HistoryVerb(cli, beans));
         DeclaredVerb.addAll(cli, line);
         VerbGroups.install(line.getCommandSpec().usageMessage());
         line.getCommandSpec()

@@ -15,11 +15,13 @@ import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.state.ObjectState;
 import io.muster.codec.type.ZonedTimes;
+import io.muster.codec.view.ArgumentSearch;
 import io.muster.codec.view.Excerpt;
 import io.muster.codec.view.JsonValues;
 import io.muster.codec.view.JsonWrite;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
+import io.muster.inspect.Rewindable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.release.HookBuffers;
@@ -29,6 +31,7 @@ import io.muster.spi.StateWriter;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #encode} and {@link #result} are thread-safe.
  */
 public final class TypedStateMachine
-        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable {
+        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable, Rewindable {
 
     private final StateMachine<Object, @Nullable Object> machine;
     private final TypeCodec<Object> commands;
@@ -242,6 +245,18 @@ public final class TypedStateMachine
             // Decoding runs the application's constructors, and this may be the command that has failed in one.
             return "the decoding of a command for " + machine.getClass().getSimpleName();
         }
+    }
+
+    @Override
+    public Rewindable.@Nullable Call callOf(byte[] command) {
+        Object decoded = commands.decode(command);
+        return decoded == null
+                ? null
+                : new Rewindable.Call(
+                        machine.getClass().getSimpleName(),
+                        decoded.getClass().getSimpleName(),
+                        excerpt ->
+                                Collections.singletonMap("command", ArgumentSearch.view(excerpt, commands, command)));
     }
 
     @Override

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The past of one node's replicas. Thread-safe. */
 public interface History {
+    /** The index that stands for the last acknowledged write, whatever the clocks say. */
+    long LATEST = Long.MAX_VALUE;
+
     /**
      * The earliest state of a group that this node can rebuild.
      *

@@ -1,6 +1,7 @@
 package io.muster.codec.view;
 
 import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.TypeCodec;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.type.Masks;
 import java.util.Collection;
@@ -25,6 +26,11 @@ public final class ArgumentSearch {
                     codec.isSensitive(i, Masks.NONE) ? Masks.HIDDEN : excerpt.value(shapes.get(i), arguments[i]));
         }
         return tree;
+    }
+
+    /** Returns an excerpt's view of an encoded value. */
+    public static @Nullable Object view(Excerpt excerpt, TypeCodec<?> codec, byte[] encoded) {
+        return excerpt.value(codec.shape(), codec.decode(encoded));
     }
 
     /** Returns whether a text occurs in the arguments, also in the parts that an excerpt would leave out. */

@@ -1,9 +1,9 @@
 package io.muster.node.history;
 
-import io.muster.log.LogStore;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.log.LogDevice;
+import io.muster.log.LogStore;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.snapshot.SnapshotReader;
@@ -24,7 +24,8 @@ final class Archiver {
     /** How long the log waits for an archiver that does not catch up. The history then has a gap. */
     private static final long HOLD_NANOS = 10_000_000_000L;
 
-    private static final int STEP_BYTES = 1 << 20; private static final int START_STEPS_MAX = 32;
+    private static final int STEP_BYTES = 1 << 20;
+    private static final int START_STEPS_MAX = 32;
 
     /** The number of snapshots within the retention that are kept however little is written. */
     private static final int STATES = 4;
@@ -97,18 +98,21 @@ final class Archiver {
     }
 
     /** Copies the entries that the last process had no time for. The start is about to remove them from the log. */
-void catchUp(LogStore stored) {
-LiveLog.Snapshot newest = log.snapshot();
-// The log may disagree with a snapshot that came from a peer.
-boolean more = newest != null && archive.lastIndex() > 0 && stored.restored(log.id()).terms().holds(newest.last());
-for (int step = 0; newest != null && more && step < START_STEPS_MAX; step++) {
-List<Entry> entries = stored.read(log.id(), archive.lastIndex() + 1, newest.last().index(), STEP_BYTES);
-keep(entries);
-more = !entries.isEmpty();
-}
-}
+    void catchUp(LogStore stored) {
+        LiveLog.Snapshot newest = log.snapshot();
+        // The log may disagree with a snapshot that came from a peer.
+        boolean more = newest != null
+                && archive.lastIndex() > 0
+                && stored.restored(log.id()).terms().holds(newest.last());
+        for (int step = 0; newest != null && more && step < START_STEPS_MAX; step++) {
+            List<Entry> entries =
+                    stored.read(log.id(), archive.lastIndex() + 1, newest.last().index(), STEP_BYTES);
+            keep(entries);
+            more = !entries.isEmpty();
+        }
+    }
 
-private void copyEntries(long now, Runnable wake) {
+    private void copyEntries(long now, Runnable wake) {
         if (page != null && page.isDone()) {
             LiveLog.Page read = page.resultNow();
             page = null;

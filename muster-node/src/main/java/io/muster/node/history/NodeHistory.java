@@ -2,6 +2,7 @@ package io.muster.node.history;
 
 import io.muster.CallInterruptedException;
 import io.muster.Consistency;
+import io.muster.MusterException;
 import io.muster.ServiceException;
 import io.muster.inspect.History;
 import io.muster.inspect.Rewindable;
@@ -73,7 +74,8 @@ public final class NodeHistory implements History {
                         : builds.of(log.id());
                 sources.put(name, new Source(log, retention.follow(log, known.build()), known));
             }
-        }); retention.recover();
+        });
+        retention.recover();
     }
 
     private Source source(String group) {
@@ -210,8 +212,8 @@ public final class NodeHistory implements History {
         List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(20)
                 .toList();
-        if (failure instanceof IllegalArgumentException wrong) {
-            return wrong;
+        if (failure instanceof MusterException known) {
+            return known;
         }
         for (Throwable cause : causes) {
             if (cause instanceof ServiceException refusal) {

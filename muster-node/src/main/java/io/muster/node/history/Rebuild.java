@@ -49,9 +49,9 @@ final class Rebuild {
         this.timeline = timeline;
         this.builds = builds;
         this.labels = labels;
-        this.index = time == null ? index : timeline.end;
+        this.index = time == null && index != History.LATEST ? index : timeline.end;
         this.millis = time == null ? Long.MAX_VALUE : time.isBefore(Instant.EPOCH) ? -1 : time.toEpochMilli();
-        this.moment = time == null ? "index " + index : time.toString();
+        this.moment = time == null ? "index " + this.index : time.toString();
     }
 
     History.Rewound into(CommandHandler handler) {

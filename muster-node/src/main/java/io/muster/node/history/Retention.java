@@ -1,10 +1,10 @@
 package io.muster.node.history;
 
-import io.muster.log.LogStore;
 import io.muster.MusterConfig;
 import io.muster.codes.NodeCodes;
 import io.muster.config.StorageKeys;
 import io.muster.log.LogDevice;
+import io.muster.log.LogStore;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.LogMaintenance;
@@ -39,7 +39,8 @@ public final class Retention implements LogMaintenance.Task {
     private final MusterConfig config;
     private final Duration time;
     private final NodeEnvironment environment;
-    private final LogDevice device; private final LogStore stored;
+    private final LogDevice device;
+    private final LogStore stored;
     private final String owner;
     private final Map<Integer, Archiver> archivers = new ConcurrentSkipListMap<>();
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> erasure = new AtomicReference<>();
@@ -53,7 +54,8 @@ public final class Retention implements LogMaintenance.Task {
         this.time =
                 config.storage().dataDirectory() == null ? Duration.ZERO : config.get(StorageKeys.HISTORY_RETENTION);
         this.environment = environment;
-        this.device = storage.files(); this.stored = storage.log();
+        this.device = storage.files();
+        this.stored = storage.log();
         // After a restore, a forced recovery or a repair, an index may name another entry.
         this.owner = Long.toHexString(
                 storage.cluster().low() ^ storage.metadata().metadata().directoryId());
@@ -76,11 +78,16 @@ public final class Retention implements LogMaintenance.Task {
     }
 
     /** Finds the retained files, and completes them from the log. Call it before the log thread starts. */
-void recover() {
-try { open(true); archivers.values().forEach(each -> each.catchUp(stored)); } catch (RuntimeException e) { onFailure(environment.nanoTime(), e); }
-}
+    void recover() {
+        try {
+            open(true);
+            archivers.values().forEach(each -> each.catchUp(stored));
+        } catch (RuntimeException e) {
+            onFailure(environment.nanoTime(), e);
+        }
+    }
 
-String shortened() {
+    String shortened() {
         return shortened;
     }
 
@@ -105,16 +112,20 @@ String shortened() {
                 copy(now, wake);
             }
         } catch (RuntimeException e) {
-            
+
             if (erased != null) {
                 erased.completeExceptionally(e);
             }
-             onFailure(now, e); } }
+            onFailure(now, e);
+        }
+    }
 
-private void onFailure(long now, RuntimeException e) { environment.rethrowIfFatal(e); LOG.log(Level.DEBUG, "the history was not written", e);
-            shorten(now, "its files cannot be written (" + e.getClass().getSimpleName() + "). Check the disk");
-            opened = false;
-            retryAt = now + RETRY_NANOS;
+    private void onFailure(long now, RuntimeException e) {
+        environment.rethrowIfFatal(e);
+        LOG.log(Level.DEBUG, "the history was not written", e);
+        shorten(now, "its files cannot be written (" + e.getClass().getSimpleName() + "). Check the disk");
+        opened = false;
+        retryAt = now + RETRY_NANOS;
     }
 
     /** Lists the files, and deletes those that are unfinished or belong to no archive. */

@@ -140,19 +140,25 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
                         level,
                         timeout,
                         () -> query.apply(
-                                contentsOf(this, LogClock.now(running().group().host()))));
+                                contentsOf(state, LogClock.now(running().group().host()))));
     }
 
     /**
-     * Returns the contents of a module that need not run, read with the classes and the claims of this one.
+     * Returns the contents of a state, read with the classes and the claims of this node.
      *
      * @param now the log time at which entries count as expired
      */
-    public CollectionContents contentsOf(DataModule other, Instant now) {
-        return new CollectionContents(other.state.table(), types, now, name -> {
+    CollectionContents contentsOf(DataState other, Instant now) {
+        return new CollectionContents(other.table(), types, now, name -> {
             running().guard().check(name);
-            running().guard().require(name, other.state.restrictions().of(name));
+            running().guard().require(name, other.restrictions().of(name));
         });
+    }
+
+    /** Returns the past of the collections, if this node's claims allow it to read the named one. */
+    public CollectionHistory history(String name) {
+        running().guard().check(name);
+        return new CollectionHistory(this, types);
     }
 
     /** Returns an administrator's access to the entries of a map or set. */

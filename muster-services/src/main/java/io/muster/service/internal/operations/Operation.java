@@ -128,6 +128,16 @@ public enum Operation {
             "export",
             "unmasked local bean group collection entity",
             "Streams all beans, collections and entity states as JSON Lines, or only the named ones.")),
+    HISTORY(read("history", "", "Shows the earliest moment to which this node can rewind each group.")),
+    BEANS_HISTORY(read(
+                    "beans/history",
+                    "bean! group method text since before oldestFirst from limit",
+                    "Lists the retained writes of a bean or collection, with sensitive values masked.")
+            .needs(ADMIN)),
+    REWIND(change(
+            "rewind",
+            "at! bean group unmasked",
+            "Streams a bean, a collection or a group as it was at a time or an index; changes nothing.")),
     CONFIG(read("config", "", "Lists this node's configuration with sources; secrets are masked.")),
     EVENTS_RECENT(read("events/recent", "after type", "Lists this node's last 1,024 events.")),
     EVENTS(read("events", "after type", "Streams this node's events for a minute; honors Last-Event-ID.")),

@@ -104,6 +104,18 @@ final class DataExport {
         deferred += size;
     }
 
+    /** Writes the captured parts to the spool, so that their state is released however slow the client is. */
+    void spoolAll(Runnable check) throws IOException {
+        for (JsonLines.Part part : parts) {
+            check.run();
+            part.writeTo(spooled);
+        }
+        spoolText.flush();
+        parts.clear();
+        deferred = 0;
+        check.run();
+    }
+
     /** Writes all lines but the last, which it returns. */
     String send(OutputStream out) throws IOException {
         Writer text = utf8(out);
@@ -115,8 +127,8 @@ final class DataExport {
             for (JsonLines.Part part : parts) {
                 part.writeTo(lines);
             }
-            return "{\"end\":{\"entries\":" + (spooled.lines() + lines.lines()) + ",\"notShown\":" + lines.omitted()
-                    + "}}\n";
+            return "{\"end\":{\"entries\":" + (spooled.lines() + lines.lines()) + ",\"notShown\":"
+                    + (spooled.omitted() + lines.omitted()) + "}}\n";
         } catch (MusterException | NotEncodableException e) {
             // The status has been sent, and a line may be unfinished.
             return "\n" + Json.write(Map.of("error", Names.shown(String.valueOf(e.getMessage()), 500))) + "\n";

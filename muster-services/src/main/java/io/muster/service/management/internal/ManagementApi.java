@@ -48,6 +48,7 @@ public final class ManagementApi {
             "queues.js",
             "jobs.js",
             "beans.js",
+            "history.js",
             "collections.js",
             "exports.js",
             "writes.js",
@@ -144,6 +145,7 @@ public final class ManagementApi {
                 all.addAll(new InspectionRoutes(services).routes());
                 BeanRoutes beans = new BeanRoutes(node);
                 all.addAll(beans.routes());
+                all.addAll(new HistoryRoutes(services, beans).routes());
                 all.addAll(new DataRoutes(services, beans).routes());
                 all.addAll(new WriteRoutes(services, beans).routes());
             }

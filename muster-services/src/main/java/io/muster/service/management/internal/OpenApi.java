@@ -21,6 +21,7 @@ final class OpenApi {
                     "timeout",
                     "Limit of a change of members or leaders, a snapshot, a backup or a request; 30s by default."),
             Map.entry("group", "A group name."),
+            Map.entry("at", "A log index, a time, or an age such as 10m."),
             Map.entry("cause", "The cause of a problem; selects the failures that have it."),
             Map.entry("attribute", "name=value; it may be repeated."),
             Map.entry("input", "JSON text in the query, or any value as a member of the body."),
@@ -117,7 +118,7 @@ final class OpenApi {
                 switch (name) {
                     case "limit", "weight", "slot", "priority", "concurrency", "keyConcurrency", "capacity" ->
                         "integer";
-                    case "learner", "dryRun", "all", "unmasked", "ifAbsent", "create" -> "boolean";
+                    case "learner", "dryRun", "all", "unmasked", "ifAbsent", "oldestFirst", "create" -> "boolean";
                     default -> "string";
                 };
         return object(

@@ -1,6 +1,7 @@
 // The data of the beans. It loads only on request, because each read is audited and may make writes wait.
 import { PAGE, actions, button, byId, call, element, show, table } from './common.js';
 import { DOCUMENT, download } from './exports.js';
+import { showHistory } from './history.js';
 import { askCall } from './writes.js';
 
 const INLINE = 120;
@@ -31,6 +32,7 @@ async function list() {
   }
   byId('bean-list').replaceChildren(...beans.flatMap(bean => [
     element('h3', '', bean.name, element('span', 'muted', bean.group), actions(
+      button('History', '', () => { chosen = null; showHistory(bean); }),
       button('Call a write', '', () => askCall(bean, reload)),
       button('Export', '', () => download(bean.name + '.json', 'beans/export', scope(bean), DOCUMENT)))),
     table(bean.fields, 'It has no saved fields.', {
@@ -44,6 +46,7 @@ async function list() {
 function choose(bean, field) {
   chosen = { bean, field };
   byId('field').hidden = false;
+  byId('past').hidden = true;
   byId('field-title').textContent = `${bean.name}.${field.name}`;
   byId('field-key').value = '';
   byId('field-entries').replaceChildren();

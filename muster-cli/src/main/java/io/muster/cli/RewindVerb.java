@@ -1,0 +1,187 @@
+package io.muster.cli;
+
+import io.muster.json.Json;
+import io.muster.platform.FileRetries;
+import io.muster.service.internal.operations.Operation;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The verb {@code rewind}. It selects lines itself, so that a node never holds two past states. */
+@Command(name = "rewind", description = "Exports a past state as JSON Lines. The cluster's data stays as it is.")
+final class RewindVerb implements Callable<Integer> {
+    private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,17})(?:-(\\d{1,18}))?");
+
+    private final CommonOptions cli;
+
+    @Parameters(paramLabel = "NAME", arity = "0..1", description = "A bean or collection; by default a whole group.")
+    @Nullable
+    String name;
+
+    @Option(names = "--at", paramLabel = "MOMENT", description = "A log index, a time, or an age such as 10m.")
+    @Nullable
+    String at;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "INDEX[-INDEX]",
+            description = "Only the entries that these writes removed or replaced, and that are still so.")
+    @Nullable
+    String lost;
+
+    @Option(names = "--key", paramLabel = "KEY", description = "Only this key; JSON for a record.")
+    @Nullable
+    String key;
+
+    @Option(
+            names = "--group",
+            paramLabel = "GROUP",
+            description = "A group of beans, or muster-data for the collections.")
+    @Nullable
+    String group;
+
+    @Option(names = "--to", paramLabel = "FILE", description = "Standard output by default.")
+    Path file = Path.of("-");
+
+    @Mixin
+    ExportFile export = new ExportFile();
+
+    RewindVerb(CommonOptions cli) {
+        this.cli = cli;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if ((at == null) == (lost == null)) {
+            throw new IllegalArgumentException(
+                    "give either --at or --lost; 'muster beans history' shows times and indexes");
+        }
+        export.save(cli, file, out -> {
+            long entries = at != null && key == null ? download(at, out) : select(out);
+            if (entries == 0) {
+                cli.output.note("there are no such entries: check the name and the moment");
+            }
+            return entries;
+        });
+        return 0;
+    }
+
+    private long download(String moment, Writer out) throws IOException {
+        return ExportFile.download(cli, Operation.REWIND.with(moment, name, group, export.unmasked), out);
+    }
+
+    private Path download(String moment, Path to) throws IOException {
+        try (Writer out = Files.newBufferedWriter(to)) {
+            download(moment, out);
+        }
+        return to;
+    }
+
+    private long select(Writer out) throws IOException {
+        Path scratch = scratch();
+        try {
+            if (lost == null) {
+                return copy(download(Objects.requireNonNull(at), scratch), line -> true, out);
+            }
+            Matcher range = RANGE.matcher(lost);
+            long first = range.matches() ? Long.parseLong(range.group(1)) : 0;
+            long last = first == 0 || range.group(2) == null ? first : Long.parseLong(range.group(2));
+            if (first == 0 || last < first) {
+                throw new IllegalArgumentException(
+                        "--lost is '" + lost + "': use an index, or a range such as 120-135");
+            }
+
+            Map<UUID, Long> before = hashes(download(Long.toString(first - 1), scratch));
+            Map<UUID, Long> after = hashesAt(Long.toString(last));
+            Map<UUID, Long> now = hashesAt("now");
+            before.entrySet().removeIf(entry -> entry.getValue().equals(after.get(entry.getKey())));
+            int changed = before.size();
+            before.keySet().removeIf(place -> !Objects.equals(after.get(place), now.get(place)));
+            if (changed > before.size()) {
+                cli.output.note(
+                        (changed - before.size()) + " entries are left out, because they have been written since");
+            }
+            return copy(scratch, line -> before.containsKey(placeOf(line)), out);
+        } finally {
+            FileRetries.delete(scratch);
+        }
+    }
+
+    private static Path scratch() throws IOException {
+        Path scratch = Files.createTempFile("muster-", ".jsonl.tmp");
+        scratch.toFile().deleteOnExit();
+        return scratch;
+    }
+
+    private Map<UUID, Long> hashesAt(String moment) throws IOException {
+        Path scratch = scratch();
+        try {
+            return hashes(download(moment, scratch));
+        } finally {
+            FileRetries.delete(scratch);
+        }
+    }
+
+    /** Hashes the lines of each key. A multimap has several. */
+    private static Map<UUID, Long> hashes(Path lines) throws IOException {
+        try (Stream<String> all = Files.lines(lines)) {
+            Map<UUID, Long> hashes = new HashMap<>();
+            all.filter(RewindVerb::isEntry)
+                    .forEach(line ->
+                            hashes.merge(placeOf(parse(line)), hash(line).getLeastSignificantBits(), Long::sum));
+            return hashes;
+        }
+    }
+
+    private long copy(Path lines, Predicate<Map<?, ?>> wanted, Writer out) throws IOException {
+        long entries = 0;
+        try (BufferedReader in = Files.newBufferedReader(lines)) {
+            out.write(in.readLine().replaceFirst(",\"entries\":\\d+}}$", "}}") + "\n");
+            for (String text = in.readLine(); isEntry(text); text = in.readLine()) {
+                Map<?, ?> line = parse(text);
+                if ((key == null || key.equals(line.get("key")) || key.equals(Json.write(line.get("key"))))
+                        && wanted.test(line)) {
+                    out.write(text + "\n");
+                    entries++;
+                }
+            }
+        }
+        out.write("{\"end\":{\"entries\":" + entries + "}}\n");
+        return entries;
+    }
+
+    private static boolean isEntry(String line) {
+        return !line.startsWith("{\"export\":") && !line.startsWith("{\"end\":");
+    }
+
+    private static Map<?, ?> parse(String line) {
+        return Json.as(Json.parseExactly(line), Map.class);
+    }
+
+    private static UUID placeOf(Map<?, ?> line) {
+        return hash(Json.write(
+                Arrays.asList(line.get("bean"), line.get("field"), line.get("collection"), line.get("key"))));
+    }
+
+    private static UUID hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+}
