@@ -65,7 +65,10 @@ class JobEntriesTest extends JobFixture {
     void aStartWithOnlyADeadlineSetsItsTimer() {
         open();
         job().enqueue("k", Work.of("slow", 60_000), StartOptions.DEFAULT.withDeadline(Duration.ofSeconds(2)));
+        var instant = services().node().host().clock().instant().plusSeconds(2);
+        job().enqueue("at", Work.of("slow", 60_000), StartOptions.DEFAULT.withDeadline(instant));
         pass(3);
         assertEquals(WorkflowState.CANCELLED, stateOf("k"));
+        assertEquals(WorkflowState.CANCELLED, stateOf("at"));
     }
 }
