@@ -1,18 +1,32 @@
 package io.muster.bytecode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.lang.reflect.Method;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.msgpack.core.buffer.MessageBuffer;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class ParameterNamesTest {
-    @Test
-    void theNamesComeFromTheTableOfVariables() throws NoSuchMethodException {
-        Method method = MessageBuffer.class.getMethod("putLong", int.class, long.class);
-        assertFalse(method.getParameters()[0].isNamePresent());
-        assertEquals(List.of("index", "l"), ParameterNames.of(method));
+    @ParameterizedTest
+    @CsvSource({"-g,id sku", "-parameters,id sku", "-g:none,arg0 arg1"})
+    void theNamesComeFromWhatTheCompilerHasKept(String flag, String names, @TempDir Path directory) throws Exception {
+        Path source = Files.writeString(
+                directory.resolve("Stock.java"),
+                "class Stock { void take(long id, String sku) { try { sku.length(); } catch (Error e) {} } }");
+        assertEquals(
+                0, ToolProvider.getSystemJavaCompiler().run(null, null, null, flag, "-proc:none", source.toString()));
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+            Method method = loader.loadClass("Stock").getDeclaredMethod("take", long.class, String.class);
+            assertEquals(names, String.join(" ", ParameterNames.of(method)));
+        }
     }
 }

@@ -4,6 +4,7 @@ import { banner, byId, element, refresh, requireJson } from './common.js';
 function control({ name, value = '', hint = '', options, json }) {
   const made = options ? element('select', '', ...options.map(each => element('option', '', each)))
     : Object.assign(element(json ? 'textarea' : 'input', ''), { placeholder: hint, spellcheck: false });
+  if (json) made.rows = Math.min(12, String(value).split('\n').length + 1);
   return Object.assign(made, { name, value: value || (options?.[0] ?? '') });
 }
 

@@ -8,6 +8,7 @@ import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Tables;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,12 @@ class DataStateTest {
 
         update(VALUE, DataCommand.KEEP_TTL);
         assertTrue(presentAt(1000));
+    }
+
+    @Test
+    void claimsDoNotLowerTheLevelOfACommand() {
+        var back = new DataCommand.PutBack(NAME, TYPE, List.of(), List.of(), List.of(), false);
+        assertEquals(state.level(back), state.level(new DataCommand.WithClaims(back, List.of())));
     }
 
     private DataReply putIfAbsentAt(LogEntry entry) {
