@@ -85,6 +85,7 @@ public final class MusterCli extends ClusterVerbs {
                 .addSubcommand(new TopicVerbs(cli))
                 .addSubcommand(new ClockVerbs(cli))
                 .addSubcommand(new ResumeVerb(cli))
+                .addSubcommand(new EraseVerb(cli))
                 .addSubcommand(new OutboxVerbs(cli))
                 .addSubcommand(new SqlAheadVerbs(cli))
                 .addSubcommand(new DeadLetterVerbs(cli));

@@ -20,7 +20,8 @@ final class VerbGroups {
             new Group("Data", "backup export rewind snapshot compact verify log sql-ahead resume"),
             new Group("Other", ""),
             new Group(
-                    "Dangerous, because they can discard data", "clock restore repair adopt void unsafe-new-cluster"));
+                    "Dangerous, because they can discard data",
+                    "erase clock restore repair adopt void unsafe-new-cluster"));
 
     private record Group(String title, String names) {
         List<String> verbs() {

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A SESSION entry with operation 2 holds a {@link ReleaseEntry} from byte 10 on, and one with operation 3 a
- * {@link VoidEntry}.
+ * {@link VoidEntry}. One with operation 4 holds the index up to which the results of sessions are erased.
  *
  * <p>The caller's node creates the envelope without a time; the leader stamps it just before it proposes. The
  * window and timeout are stored in the entry instead of the node's configuration, so all replicas evict the same
@@ -82,6 +82,7 @@ public final class Envelope {
     private static final byte OPEN = 1;
     private static final byte RELEASE = 2;
     private static final byte VOID = 3;
+    private static final byte ERASE = 4;
 
     private Envelope() {}
 
@@ -255,7 +256,9 @@ public final class Envelope {
                 Payload payload = Payload.wrap(envelope);
                 var unused = isRelease(payload)
                         ? decodeRelease(payload)
-                        : isVoid(payload) ? decodeVoid(payload) : decodeSession(payload);
+                        : isVoid(payload)
+                                ? decodeVoid(payload)
+                                : isErasure(payload) ? erasedUpTo(payload) : decodeSession(payload);
             }
             case NOOP, CONFIG -> throw new MalformedEnvelopeException(kind + " entries have no envelope");
         }
@@ -389,6 +392,19 @@ public final class Envelope {
         Packer out = new Packer();
         entry.write(out);
         return operation(VOID, out.toByteArray());
+    }
+
+    /** Creates a SESSION payload that erases results. Nodes below {@code HandshakeInfo.LEVEL_WORK} halt at it. */
+    public static byte[] erasure(long upTo) {
+        return operation(ERASE, Packer.pack(out -> out.integer(upTo)));
+    }
+
+    static boolean isErasure(Payload envelope) {
+        return envelope.size() > FLAGS && envelope.asBuffer().get(FLAGS) == ERASE;
+    }
+
+    static long erasedUpTo(Payload envelope) {
+        return decodeOperation(envelope, Unpacker::integer);
     }
 
     private static byte[] operation(byte operation, byte[] body) {

@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,21 @@ public final class IdempotencyKeys {
             publish();
             return usage.firstExpiry > now ? bytes : bytes - rows.expiredBytes(now);
         }
+    }
+
+    /** Returns the expiry times of the keys up to a log index. The applier does not wait for the scan. */
+    public LongSummaryStatistics expiriesUpTo(long index) {
+        Iterable<byte[]> pages;
+        synchronized (this) {
+            pages = rows.pages();
+        }
+        LongSummaryStatistics expiries = new LongSummaryStatistics();
+        for (byte[] page : pages) {
+            KeyPages.rowsOf(page).stream()
+                    .filter(row -> row.index() <= index)
+                    .forEach(row -> expiries.accept(row.expiresAt()));
+        }
+        return expiries;
     }
 
     /** Returns whether a key is stored. */

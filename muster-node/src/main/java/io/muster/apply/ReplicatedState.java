@@ -405,9 +405,15 @@ public final class ReplicatedState {
     }
 
     private Applied applySession(Entry entry) {
-        Envelope.Open open = Envelope.decodeSession(entry.payload());
-        advance(open.millis());
-        boolean opened = sessions.open(open, entry.index(), logMillis);
+        boolean opened = true;
+        if (Envelope.isErasure(entry.payload())) {
+            sessions.eraseResults(Envelope.erasedUpTo(entry.payload()));
+            advance(Envelope.millis(entry.payload()));
+        } else {
+            Envelope.Open open = Envelope.decodeSession(entry.payload());
+            advance(open.millis());
+            opened = sessions.open(open, entry.index(), logMillis);
+        }
         sessions.sweep(logMillis);
         keys.sweep(logMillis);
         return Applied.of(

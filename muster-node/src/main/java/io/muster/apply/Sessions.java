@@ -205,6 +205,22 @@ final class Sessions {
         }
     }
 
+    /**
+     * Erases the results of the commands up to a log index. Each leaves a marker, so that a retry is refused. Raising
+     * the floor instead would also refuse the lower sequence numbers that have not run yet.
+     */
+    void eraseResults(long upTo) {
+        for (Session session : open.values()) {
+            session.results.forEach((sequence, stored) -> {
+                if (stored.index() <= upTo && stored.kind() == Applied.Kind.RESULT && stored.result().length > 0) {
+                    session.results.put(sequence, new Stored(Applied.Kind.STALE, stored.index(), new byte[0]));
+                    session.bytes -= stored.result().length;
+                    bytes -= stored.result().length;
+                }
+            });
+        }
+    }
+
     /** Removes the expired sessions. */
     void sweep(long now) {
         Session first = byExpiry.peek();

@@ -27,8 +27,9 @@ record Stored(Applied.Kind kind, long index, byte[] result) {
 
     static Stored read(Unpacker in) {
         long code = in.integer();
-        for (Applied.Kind kind :
-                new Applied.Kind[] {Applied.Kind.RESULT, Applied.Kind.KEY_CONFLICT, Applied.Kind.REJECTED}) {
+        for (Applied.Kind kind : new Applied.Kind[] {
+            Applied.Kind.RESULT, Applied.Kind.KEY_CONFLICT, Applied.Kind.REJECTED, Applied.Kind.STALE
+        }) {
             if (kind.code() == code) {
                 return new Stored(kind, in.integer(), in.binary());
             }

@@ -110,6 +110,26 @@ public interface LogStore extends AutoCloseable {
     }
 
     /**
+     * Begins to erase everything written so far, which {@link #finishErasure} completes. No entry is removed.
+     *
+     * @return false if this log cannot erase, which is the default; {@code muster erase} then names it
+     * @throws LogFullException if the disk is full; the call can be retried
+     */
+    default boolean beginErasure() {
+        return false;
+    }
+
+    /**
+     * Deletes what was written before {@link #beginErasure}, once all of it is compacted. The node repeats this call
+     * until it returns true, so slow work can be left to {@link #prepare}.
+     *
+     * @return whether no file holds those bytes, even after a power loss
+     */
+    default boolean finishErasure() {
+        return false;
+    }
+
+    /**
      * Performs background maintenance: prepares the next segment so that {@link #write} never waits for one, removes
      * unneeded segments, and verifies some of the data that startup skipped. It does nothing if there is no work, so it
      * can be called every second. It may be called from another thread, one call at a time. That thread may outlive the

@@ -158,6 +158,10 @@ final class SegmentFiles {
         device.delete(old.name());
     }
 
+    void forceDeletions() {
+        device.forceDirectory(DIRECTORY);
+    }
+
     void delete(List<Segment> segments) {
         for (Segment segment : segments) {
             device.delete(segment.name());

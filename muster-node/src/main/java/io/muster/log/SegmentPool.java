@@ -26,6 +26,8 @@ final class SegmentPool {
     private long nextSeq;
     private @Nullable Segment ready;
     private boolean closed;
+    private volatile int erasureWanted;
+    private volatile int erasureDone;
 
     SegmentPool(SegmentFiles files, FailureLatch latch, int segmentBytes, long nextSeq) {
         this.files = files;
@@ -44,9 +46,15 @@ final class SegmentPool {
             if (ready == null) {
                 ready = make(lock::hasQueuedThreads);
             }
-            while (old.size() > SPARES_MAX || (!old.isEmpty() && !fits(old.element()))) {
+            int erasure = erasureWanted;
+            int spares = erasure == erasureDone ? SPARES_MAX : 0;
+            while (old.size() > spares || (!old.isEmpty() && !fits(old.element()))) {
                 files.discard(old.element());
                 old.remove();
+            }
+            if (erasure != erasureDone) {
+                durably(files::forceDeletions);
+                erasureDone = erasure;
             }
         } finally {
             lock.unlock();
@@ -74,6 +82,16 @@ final class SegmentPool {
     /** Adds segments that the log no longer needs, to be reused or deleted. */
     void recycle(List<Segment> segments) {
         old.addAll(segments);
+    }
+
+    /**
+     * Makes the next {@link #prepare} delete the obsolete segments durably, and returns whether it has.
+     *
+     * @param erasure a positive number that differs for each erasure
+     */
+    boolean deleteSpares(int erasure) {
+        erasureWanted = erasure;
+        return erasureDone == erasure;
     }
 
     void close() {

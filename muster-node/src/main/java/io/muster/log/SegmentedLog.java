@@ -50,6 +50,8 @@ public final class SegmentedLog implements LogStore {
     private boolean closed;
     // The number of the oldest segment that holds a live entry according to the newest checkpoint.
     private int neededFrom;
+    // The number of the first segment that the last erasure keeps.
+    private int erasedBefore;
     // The number of writes of the current batch that are already encoded. A retry after a full disk resumes there.
     private int writesDone;
     private int entriesDone;
@@ -385,6 +387,34 @@ public final class SegmentedLog implements LogStore {
     @Override
     public boolean low() {
         return writer.segment().limit() - writer.endOffset() < options.segmentBytes() / RESERVE;
+    }
+
+    @Override
+    public boolean beginErasure() {
+        durably(this::roll);
+        erasedBefore = chain.last();
+        return true;
+    }
+
+    @Override
+    public boolean finishErasure() {
+        durably(this::releaseSegments);
+        return chain.first() >= erasedBefore && pool.deleteSpares(erasedBefore);
+    }
+
+    /** Fsyncs in every mode, because only a durable checkpoint releases segments. */
+    private void durably(Runnable change) {
+        checkUsable();
+        try {
+            change.run();
+            writer.flush();
+        } catch (UncheckedIOException e) {
+            throw latch.trip(writer.name(), writer.endOffset(), "write failed", e);
+        }
+        if (!writer.allDurable()) {
+            forceNow();
+            publish();
+        }
     }
 
     @Override

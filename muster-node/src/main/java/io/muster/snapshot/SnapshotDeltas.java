@@ -228,4 +228,12 @@ public final class SnapshotDeltas {
             LOG.log(Level.DEBUG, "the next start deletes the file", e);
         }
     }
+
+    /** Deletes a group's delta, and makes all deletions of snapshot files durable. */
+    public void erase(int group) {
+        discard(group);
+        if (!files.list(DIRECTORY).isEmpty()) {
+            files.forceDirectory(DIRECTORY);
+        }
+    }
 }

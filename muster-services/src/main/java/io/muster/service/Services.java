@@ -11,6 +11,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.config.CopyPause;
 import io.muster.config.JdkModules;
 import io.muster.service.backup.internal.BackupSchedule;
+import io.muster.service.backup.internal.ClusterErasure;
 import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.collection.ReplicatedCollections;
 import io.muster.service.collection.internal.DataModule;
@@ -99,6 +100,7 @@ public final class Services implements AutoCloseable {
     private @Nullable ShardModule shards;
     private volatile @Nullable MusterNode node;
     private volatile @Nullable ProblemMonitor problems;
+    private volatile @Nullable ClusterErasure erasure;
     private volatile boolean ownsNode;
 
     private Services(MusterConfig config, Collection<Service> services) {
@@ -226,11 +228,14 @@ public final class Services implements AutoCloseable {
                 shards.deletions().enable();
             }
         }
+        ClusterErasure own = new ClusterErasure(running, new RetainedValues(this)::list);
+        erasure = own;
         node = running;
         if (running.config().client()) {
             return;
         }
         new CopyResumption(running).serve();
+        own.serve();
         if (runs(Service.LOCKS) || runsShards()) {
             CopyPause.of(running).onWork();
         }
@@ -394,6 +399,9 @@ public final class Services implements AutoCloseable {
      * @throws ClassCastException if there is no such object
      */
     public <T> T unwrap(Class<T> type) {
+        if (type == ClusterErasure.class) {
+            return type.cast(Objects.requireNonNull(erasure, "not started"));
+        }
         if (type == WorkGate.class) {
             return type.cast(contexts.gate());
         }

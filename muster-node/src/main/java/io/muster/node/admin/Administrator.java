@@ -6,6 +6,7 @@ import io.muster.Group;
 import io.muster.Member;
 import io.muster.MemberChange;
 import io.muster.duty.Mailbox;
+import io.muster.inspect.Erasure;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.node.backup.BackupCall;
 import io.muster.node.backup.OnlineBackup;
@@ -21,9 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.ObjLongConsumer;
 
 /** Implements {@link Administration} by passing each operation to the class that does it, on the caller's thread. */
-public final class Administrator implements Administration, ReplicaAccess.Provider {
+public final class Administrator implements Administration, ReplicaAccess.Provider, Erasure {
     private final NodeComponents parts;
     private final Mailbox<LoopRequest> loop;
     private final GroupRegistrar registrar;
@@ -126,6 +128,11 @@ public final class Administrator implements Administration, ReplicaAccess.Provid
         BackupCall call = new BackupCall(parts, loop, timeout);
         new OnlineBackup(call, snapshots).snapshot(group);
         return new ReplicaInspection(call, group).compact();
+    }
+
+    @Override
+    public List<Holder> erase(Duration timeout, ObjLongConsumer<String> awaitVoters) {
+        return new LocalErasure(new BackupCall(parts, loop, timeout), snapshots, awaitVoters).run();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.muster.duty.ConfinedTo;
 import io.muster.log.LogStore;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LoopEvent;
+import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.storage.LogTask;
 import io.muster.raft.SnapshotMark;
 import java.util.function.Consumer;
@@ -37,6 +38,13 @@ public final class LogControl {
                 && driver.status().snapshot() == index
                 && driver.status().applied() >= index) {
             driver.handle(new LoopEvent.SnapshotTaken(driver.id(), mark, 0));
+        }
+    }
+
+    /** Passes a task to the snapshot thread. Its result is false if that thread's queue is full. */
+    public void eraseSnapshots(SnapshotTask.Erase task) {
+        if (!outlets.snapshotWorker().offer(task)) {
+            task.done.complete(false);
         }
     }
 }

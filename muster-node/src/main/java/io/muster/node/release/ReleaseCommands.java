@@ -50,7 +50,11 @@ public final class ReleaseCommands {
 
     /** Waits until this standby stores a snapshot that covers all commands that it has seen committed. */
     public void fetchSnapshot() {
-        long index = group.state().lastCommand();
+        fetchSnapshot(group.state().lastCommand());
+    }
+
+    /** Makes this standby fetch a snapshot that includes an index. */
+    public void fetchSnapshot(long index) {
         agent.snapshots().want(index);
         await("no snapshot was fetched from a replica", agent::wake, () -> group.snapshotIndex() >= index);
     }

@@ -132,8 +132,13 @@ final class SnapshotSender {
 
     /** Closes the group's snapshots that are open for peers to download, so that their files can be deleted. */
     void forget(int group) {
+        closeBelow(group, Long.MAX_VALUE);
+    }
+
+    /** Closes the snapshots of a group below an index. A peer that still needs one turns to a newer one. */
+    void closeBelow(int group, long index) {
         for (Key key : List.copyOf(openSnapshots.keySet())) {
-            if (key.group == group) {
+            if (key.group == group && key.last.index() < index) {
                 Objects.requireNonNull(openSnapshots.remove(key)).reader.close();
             }
         }

@@ -192,4 +192,16 @@ public abstract sealed class SnapshotTask extends Mailbox.Item {
             this.chunk = chunk;
         }
     }
+
+    /** A request to stop serving a group's snapshots below an index, and to make their deletion durable. */
+    public static final class Erase extends SnapshotTask {
+        final int group;
+        final long below;
+        public final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+        public Erase(int group, long below) {
+            this.group = group;
+            this.below = below;
+        }
+    }
 }

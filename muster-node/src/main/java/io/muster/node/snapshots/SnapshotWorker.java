@@ -190,6 +190,7 @@ public final class SnapshotWorker implements Duty {
                 deltas.discard(discard.group);
                 discard.done.complete(null);
             }
+            case SnapshotTask.Erase erase -> erase(erase);
             case SnapshotTask.Head head -> write(head.group, head.mark);
             case SnapshotTask.Finish finish ->
                 finish(finish.group, finish.mark, finish.progress, finish.written, to -> {});
@@ -227,6 +228,16 @@ public final class SnapshotWorker implements Duty {
         } catch (NoSpaceException e) {
             out.failed(group, mark, String.valueOf(e.getMessage()));
         }
+    }
+
+    private void erase(SnapshotTask.Erase task) {
+        source.closeBelow(task.group, task.below);
+        boolean gone =
+                store.marks(task.group).stream().allMatch(mark -> mark.last().index() >= task.below);
+        if (gone) {
+            deltas.erase(task.group);
+        }
+        task.done.complete(gone);
     }
 
     private void forget(int group) {

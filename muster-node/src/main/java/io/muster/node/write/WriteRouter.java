@@ -1,6 +1,7 @@
 package io.muster.node.write;
 
 import io.muster.CommandId;
+import io.muster.CommandRejectedException;
 import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
@@ -19,6 +20,7 @@ import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.raft.Refusal;
 import io.muster.wire.Call;
+import io.muster.wire.HandshakeInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,6 +96,14 @@ public final class WriteRouter {
      * keep the order.
      */
     public void arrive(WriteCall call, long now) {
+        // The only SESSION entry that a caller submits is an erasure, at which older versions halt.
+        String older =
+                call.kind == EntryKind.SESSION ? node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_WORK) : null;
+        if (older != null) {
+            String why = "member '" + older + "' may run an older version of Muster: start or upgrade it";
+            fail(call, new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, why, null), now);
+            return;
+        }
         call.order = ++orders;
         outstanding.add(call);
         retry(now);
@@ -171,7 +181,7 @@ public final class WriteRouter {
             call.token = token;
             call.peer = leader;
             remote.put(token, call);
-            if (call.kind == EntryKind.SESSION) {
+            if (call.kind == EntryKind.SESSION && call.session != null) {
                 opening = call;
                 openingSentAt = now;
             }

@@ -28,4 +28,9 @@ public abstract class Rows {
 
     /** Adds the rows that {@link #freeze} has written. */
     protected abstract void load(Unpacker in);
+
+    /** Returns the log time by which all present rows expire, or 0 if that is not known. */
+    protected long lastExpiry() {
+        return 0;
+    }
 }

@@ -239,6 +239,11 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler 
         return Excerpt.ofCommand(commands, decode(command));
     }
 
+    /** Returns {@link Rows#lastExpiry} of each table that has rows, by name. Call it within a read. */
+    public Map<String, Long> lastExpiries() {
+        return tables.lastExpiries();
+    }
+
     @Override
     public String showState(String prefix, int limit) {
         Map<String, Long> sizes = tables.sizes();

@@ -202,4 +202,14 @@ public final class Tables {
         return new IllegalStateException(
                 "the snapshot of a service has " + what + ": deploy the version of Muster that wrote it");
     }
+
+    Map<String, Long> lastExpiries() {
+        Map<String, Long> expiries = new TreeMap<>();
+        tables.forEach((name, table) -> {
+            if (table.size() > 0) {
+                expiries.put(name, table.lastExpiry());
+            }
+        });
+        return expiries;
+    }
 }

@@ -131,6 +131,16 @@ final class SimLog implements LogStore {
     }
 
     @Override
+    public boolean beginErasure() {
+        return log.beginErasure();
+    }
+
+    @Override
+    public boolean finishErasure() {
+        return log.finishErasure();
+    }
+
+    @Override
     public void prepare() {
         log.prepare();
     }

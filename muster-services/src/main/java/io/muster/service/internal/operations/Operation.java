@@ -60,6 +60,8 @@ public enum Operation {
     CLOCK_ACCEPT(change(
             "clock/accept", "", "Declares the present clocks to be right, and ends the effects of a wrong one.")),
     RESUME(change("resume", "", "Lets a copy that was restored under another cluster name run its work.")),
+    ERASE(change(
+            "erase", "", "Removes deleted values from the files of all members, and names what still holds them.")),
     LOG_COMPACT(change(
                     "log/compact",
                     "group node",

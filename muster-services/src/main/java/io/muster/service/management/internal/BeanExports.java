@@ -80,6 +80,14 @@ final class BeanExports {
         }
     }
 
+    /** Ends the running export, and deletes its file. */
+    void cancel() {
+        Download running = current.get();
+        if (running != null) {
+            running.end();
+        }
+    }
+
     private Download begin(long deadline) {
         Download download = new Download(new ExportSpool(directory, () -> host.nanoTime() - deadline > 0), deadline);
         Download other = current.get();
@@ -141,7 +149,7 @@ final class BeanExports {
                 @Override
                 public void write(byte[] bytes, int offset, int length) throws IOException {
                     if (!Download.this.equals(current.get())) {
-                        throw new IOException("the export has stalled, and another has taken its place");
+                        throw new IOException("an erasure has ended the export, or it has stalled and was replaced");
                     }
                     out.write(bytes, offset, length);
                     activeAt = host.nanoTime();

@@ -9,6 +9,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.ClusterErasure;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.operations.Operation;
@@ -144,6 +145,7 @@ public final class ManagementApi {
                 all.addAll(new ServiceRoutes(services).routes());
                 all.addAll(new InspectionRoutes(services).routes());
                 BeanRoutes beans = new BeanRoutes(node);
+                services.unwrap(ClusterErasure.class).onErase(beans.exports()::cancel);
                 all.addAll(beans.routes());
                 all.addAll(new HistoryRoutes(services, beans).routes());
                 all.addAll(new DataRoutes(services, beans).routes());

@@ -2,6 +2,7 @@ package io.muster.service.management.internal;
 
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.ClusterErasure;
 import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.SavedState;
@@ -31,7 +32,10 @@ record ServiceRoutes(Services services) {
         return Stream.of(
                         List.of(
                                 Route.change(Operation.CLOCK_ACCEPT, this::acceptClock),
-                                Route.change(Operation.RESUME, this::resume)),
+                                Route.change(Operation.RESUME, this::resume),
+                                Route.of(Operation.ERASE, ClusterErasure.ErasureReport.class, in -> services.unwrap(
+                                                ClusterErasure.class)
+                                        .eraseAll(in.timeout()))),
                         tasks(),
                         new WorkflowRoutes(() -> with(Service.WORKFLOWS)).routes(),
                         new QueueRoutes(() -> with(Service.WORKFLOWS)).routes(),

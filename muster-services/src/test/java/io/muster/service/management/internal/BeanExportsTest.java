@@ -89,4 +89,13 @@ class BeanExportsTest {
                         .code());
         assertEquals(200, capture().status());
     }
+
+    @Test
+    void aCancelledExportSendsNoValues() {
+        notes.lines.add("address");
+        ApiResponse running = capture();
+        exports.cancel();
+        assertThrows(IOException.class, () -> body(running));
+        assertEquals(200, capture().status());
+    }
 }

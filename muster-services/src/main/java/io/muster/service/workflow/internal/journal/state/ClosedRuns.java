@@ -385,4 +385,13 @@ public final class ClosedRuns extends Rows {
                 Objects.requireNonNull(BODIES.decode(row.body().array())).execution();
         return new Listing(run.origin().started(), Collections.emptySortedMap());
     }
+
+    @Override
+    protected long lastExpiry() {
+        return lanes.values().stream()
+                .filter(lane -> !lane.isEmpty())
+                .mapToLong(lane -> lane.last().expires())
+                .max()
+                .orElse(0);
+    }
 }
