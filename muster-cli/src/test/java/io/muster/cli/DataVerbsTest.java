@@ -124,29 +124,7 @@ class DataVerbsTest {
                     entry,
                     "collections/remove?name=accounts&idempotencyKey=c",
                     entry);
-            requests.forEach((path, body) -> {
-                assertEquals(401, cluster.send("POST", path, body).statusCode());
-                for (String headers : List.of(
-                        "Authorization,Bearer " + TestNode.MONITOR,
-                        "Test-Role,muster-operator,Muster-Request,1",
-                        "Test-Role,muster-admin,Origin,http://other.invalid",
-                        "Test-Role,muster-admin,Muster-Request,1,Sec-Fetch-Site,cross-site")) {
-                    assertEquals(
-                            403,
-                            cluster.send("POST", path, body, headers.split(",", -1))
-                                    .statusCode(),
-                            headers);
-                }
-                assertEquals(
-                        405,
-                        cluster.send("GET", path, "", "Test-Role", "muster-admin")
-                                .statusCode());
-                assertEquals(
-                        Optional.empty(),
-                        cluster.send("OPTIONS", path, "", "Origin", "http://other.invalid")
-                                .headers()
-                                .firstValue("Access-Control-Allow-Origin"));
-            });
+            requests.forEach((path, body) -> assertRefused(cluster, path, body));
             for (String path : List.of("collections", "collections/entries", "collections/entry", "beans/writes")) {
                 assertEquals(
                         403,
@@ -174,6 +152,27 @@ class DataVerbsTest {
         } finally {
             audit.setFilter(null);
         }
+    }
+
+    private static void assertRefused(TestCluster cluster, String path, String body) {
+        assertEquals(401, cluster.send("POST", path, body).statusCode());
+        for (String headers : List.of(
+                "Authorization,Bearer " + TestNode.MONITOR,
+                "Test-Role,muster-operator,Muster-Request,1",
+                "Test-Role,muster-admin,Origin,http://other.invalid",
+                "Test-Role,muster-admin,Muster-Request,1,Sec-Fetch-Site,cross-site")) {
+            assertEquals(
+                    403,
+                    cluster.send("POST", path, body, headers.split(",", -1)).statusCode(),
+                    headers);
+        }
+        assertEquals(
+                405, cluster.send("GET", path, "", "Test-Role", "muster-admin").statusCode());
+        assertEquals(
+                Optional.empty(),
+                cluster.send("OPTIONS", path, "", "Origin", "http://other.invalid")
+                        .headers()
+                        .firstValue("Access-Control-Allow-Origin"));
     }
 
     @Test
