@@ -29,7 +29,7 @@ final class HeapGuard {
         }
         byte[][] held = reserve.get();
         // The verdict stays, because the trial of a snapshot catches the exception.
-        exhausted |= collected && runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 4 * 3;
+        exhausted |= collected && runtime.totalMemory() - runtime.freeMemory() > limit();
         if (held == null || exhausted) {
             throw full();
         }
@@ -37,6 +37,17 @@ final class HeapGuard {
         if (chunks < held.length) {
             held[chunks++] = new byte[CHUNK_BYTES];
         }
+    }
+
+    /** Refuses states whose snapshots alone exceed the limit, which spares the node the collections of a vain load. */
+    static void requireRoom(long snapshotBytes) {
+        if (snapshotBytes > limit()) {
+            throw full();
+        }
+    }
+
+    private static long limit() {
+        return Runtime.getRuntime().maxMemory() / 4 * 3;
     }
 
     static ServiceException full() {

@@ -95,6 +95,10 @@ final class Rebuild {
         if (start.index() == 0) {
             return;
         }
+        LiveLog.Snapshot newest = timeline.log.snapshot();
+        long liveBytes = newest == null ? 0 : newest.content().bytes();
+        HeapGuard.requireRoom(
+                liveBytes + (start.file() == null ? liveBytes : start.file().bytes()));
         InputStream stored = start.snapshot() == null ? null : timeline.log.open(start.snapshot());
         if (stored == null && start.file() != null) {
             stored = start.file().openState(timeline.archive.device);

@@ -53,6 +53,8 @@ class RewindScenarioTest {
                         retention,
                         "muster.snapshot.entries",
                         "" + entries,
+                        "muster.limits.command-size",
+                        padding == 0 ? "1KiB" : "64KiB",
                         "muster.compaction.retain-entries",
                         "0",
                         "muster.release",
@@ -215,6 +217,32 @@ class RewindScenarioTest {
         assertRefused("n1", 120, "s.past is damaged");
         write(1, null);
         assertRewinds("n2", 120);
+    }
+
+    @Test
+    void aRetryWhoseKeyTheSwitchLeftOutNeverRunsInARewind() {
+        start(1, 0, "1h", 100_000);
+        cluster.deploy("n3", Build.B);
+        cluster.awaitReady();
+        String key = "k".repeat(200);
+        long first = next + 2;
+        write(300, key);
+        cluster.deploy("n2", Build.B);
+        for (int i = 0; i < 5000 && !cluster.isActive("n1", Build.B); i++) {
+            submit(first, key + first);
+        }
+        long recent = write(3, key);
+        cluster.sim.runFor(COPIED);
+        for (String id : List.of("n2", "n3")) {
+            for (long index = cluster.status(id).openedIndex(); index < recent; index++) {
+                try {
+                    assertRewinds(id, index);
+                } catch (ServiceException gap) {
+                    assertTrue(gap.getMessage().contains("its history continues at"), gap::getMessage);
+                }
+            }
+            assertRewinds(id, recent);
+        }
     }
 
     @Test

@@ -1,0 +1,216 @@
+package io.muster.example;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.process.Answer;
+import io.muster.testing.process.Await;
+import io.muster.testing.process.NodeProcess;
+import io.muster.testing.process.ProcessCluster;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the runbook that undoes a bad write, on three processes under load. */
+@Tag("deep")
+class RewindDrillIT {
+    private static final Path SOURCES = Path.of("src/test/resources/programs/stock");
+    private static final Path RUNBOOK = Path.of("../src/site/markdown/runbooks/undo-write.md");
+    private static final String TOKEN = "admin-0123456789abcdef0123456789abcdef";
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Pattern ENTRY = Pattern.compile("\"key\":\"(\\w+)\",\"value\":(-?\\d+)");
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, Long> expected = new ConcurrentHashMap<>();
+    private final List<CompletableFuture<Void>> callers = new ArrayList<>();
+    private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong longestCall = new AtomicLong();
+    private volatile boolean loading = true;
+    private ProcessCluster cluster;
+
+    @Test
+    void tenThousandLostEntriesComeBack() throws Exception {
+        List<String> command = ProcessCluster.javaJar(
+                jar(),
+                "-XX:TieredStopAtLevel=1",
+                "-Dmuster.management.admin-token=" + TOKEN,
+                "-Dmuster.management.allow-writes=true",
+                "-Dmuster.history.retention=1h",
+                "-Dmuster.snapshot.entries=500");
+        try (ProcessCluster started = ProcessCluster.startWithoutProxies(3, directory, command);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            cluster = started;
+            try {
+                cluster.awaitReady();
+                NodeProcess node = cluster.node("n1");
+                LongStream.range(0, 100_000).forEach(i -> expected.put("A%05d".formatted(i), i));
+                IntStream.range(0, 100).forEach(i -> post(node, "fill", "" + i * 1000));
+                cluster.nodes().forEach(each -> callers.add(CompletableFuture.runAsync(() -> load(each), threads)));
+                awaitCalls(100);
+                post(node, "discontinue", "A0");
+                set(node, "A00007", -1);
+                awaitCalls(1000);
+                drill();
+                rewindWithoutRoom();
+                loading = false;
+                callers.forEach(CompletableFuture::join);
+                assertTrue(expected.equals(entries("export", "--bean", "Stock")), "every entry is right");
+                cluster.awaitEqualDigests();
+            } catch (AssertionError | RuntimeException e) {
+                throw cluster.failure(e);
+            } finally {
+                loading = false;
+            }
+        }
+    }
+
+    private void drill() throws Exception {
+        List<String> steps = Files.readAllLines(RUNBOOK).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("muster "))
+                .map(line -> line.substring("muster ".length()))
+                .toList();
+        long before = calls.get();
+        longestCall.set(0);
+        long began = System.nanoTime();
+        String index = indexIn(step(steps.get(0)));
+        assertTrue(step(steps.get(1).replace("INDEX", index)).contains("9999 entries"));
+        step(steps.get(2));
+        Duration time = Duration.ofNanos(System.nanoTime() - began);
+        System.out.printf(
+                "drill: %d ms, %d other writes, the longest %d ms%n",
+                time.toMillis(), calls.get() - before, longestCall.get() / 1_000_000);
+        assertTrue(time.compareTo(TIMEOUT) < 0, time::toString);
+        assertTrue(step("rewind Stock --key A00007 --at " + (Long.parseLong(index) - 1))
+                .contains("\"value\":7}"));
+        assertTrue(step("status").contains("history of muster-data: since "));
+
+        Files.delete(directory.resolve("lost.jsonl"));
+        step("collections put prices A00007 1");
+        index = indexIn(step(steps.get(0).replace("Stock", "prices").replace("discontinue", "clear")));
+        step(steps.get(1).replace("Stock", "prices").replace("INDEX", index));
+        step(steps.get(3));
+        Map<String, Long> prices = entries("collections", "export", "prices");
+        assertEquals(10_000, prices.size());
+        prices.forEach(
+                (item, price) -> assertEquals(item.equals("A00007") ? 1 : Long.parseLong(item.substring(1)), price));
+        assertTrue(step("beans history prices --text A00999").contains("putAll"));
+    }
+
+    /** The state takes over half of the heap, so that a second copy cannot fit. */
+    private void rewindWithoutRoom() throws Exception {
+        IntStream.range(0, 100).forEach(i -> post(cluster.node("n1"), "manuals", "100"));
+        longestCall.set(0);
+        String refusal = muster(1, "rewind", "Stock", "--at", "now", "--to", "large.jsonl");
+        assertTrue(refusal.contains("no room for a second copy"), refusal);
+        awaitCalls(100);
+        System.out.println(
+                "drill: the longest write beside a refused rewind took " + longestCall.get() / 1_000_000 + " ms");
+        assertFalse(cluster.node("n2").printed().contains("OutOfMemoryError"));
+    }
+
+    private static String indexIn(String table) {
+        return Pattern.compile("(?m)^\\d+")
+                .matcher(table)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+    }
+
+    private Map<String, Long> entries(String... export) throws Exception {
+        muster(
+                0,
+                Stream.concat(Stream.of(export), Stream.of("all.jsonl", "--force"))
+                        .toArray(String[]::new));
+        try (Stream<String> lines = Files.lines(directory.resolve("all.jsonl"))) {
+            return lines.flatMap(line -> ENTRY.matcher(line).results())
+                    .collect(Collectors.toMap(entry -> entry.group(1), entry -> Long.parseLong(entry.group(2))));
+        }
+    }
+
+    private String step(String line) throws Exception {
+        String printed = muster(0, line.split(" ", -1));
+        System.out.println("$ muster " + line + "\n" + printed);
+        return printed;
+    }
+
+    private String muster(int code, String... args) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                Path.of("../muster-cli/target/muster-cli.jar").toAbsolutePath().toString()));
+        command.addAll(List.of(args));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
+        builder.environment().put("MUSTER_TOKEN", TOKEN);
+        builder.environment()
+                .put("MUSTER_URL", "http://127.0.0.1:" + cluster.node("n2").httpPort());
+        Process process = builder.start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(code, process.waitFor(), printed);
+        return printed;
+    }
+
+    private void load(NodeProcess node) {
+        for (long i = 0; loading; i++) {
+            long began = System.nanoTime();
+            set(node, "A%s%04d".formatted(node.id().substring(1), i % 10_000), -i);
+            longestCall.accumulateAndGet(System.nanoTime() - began, Math::max);
+            calls.incrementAndGet();
+            LockSupport.parkNanos(10_000_000);
+        }
+    }
+
+    private void awaitCalls(int count) {
+        long wanted = calls.get() + count;
+        Await.until(
+                "more writes",
+                TIMEOUT,
+                () -> calls.get() >= wanted || callers.stream().anyMatch(CompletableFuture::isDone));
+        callers.forEach(caller -> caller.getNow(null));
+    }
+
+    private void set(NodeProcess node, String item, long count) {
+        post(node, "items/" + item, "" + count);
+        expected.put(item, count);
+    }
+
+    private static void post(NodeProcess node, String path, String body) {
+        Answer answer = node.http().within(TIMEOUT).post("/stock/" + path, "text/plain", body, "");
+        assertTrue(answer.ok(), answer::toString);
+    }
+
+    private Path jar() throws IOException {
+        Path program = directory.resolve("stock");
+        for (Path source : ReleasedProgram.filesIn(SOURCES)) {
+            Path copy = program.resolve(SOURCES.relativize(source));
+            Files.createDirectories(copy.getParent());
+            Files.copy(source, copy);
+        }
+        return ReleasedProgram.compile(program).jar("stock", "io.helidon.microprofile.cdi.Main");
+    }
+}

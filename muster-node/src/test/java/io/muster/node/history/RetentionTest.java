@@ -1,0 +1,173 @@
+package io.muster.node.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.ApplyContext;
+import io.muster.MusterNode;
+import io.muster.ServiceException;
+import io.muster.StateMachine;
+import io.muster.WriteOptions;
+import io.muster.apply.TypedStateMachine;
+import io.muster.inspect.History;
+import io.muster.inspect.ReplicaAccess;
+import io.muster.inspect.Rewindable;
+import io.muster.log.LogDevice;
+import io.muster.spi.CommandHandler;
+import io.muster.spi.Storage;
+import java.io.File;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The history of a real node, on a disk whose size the test sets. */
+@Tag("slow")
+class RetentionTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String GROUP = MusterNode.DEFAULT_GROUP;
+    private static final long CAPACITY = 4 << 20;
+
+    @TempDir
+    Path directory;
+
+    private volatile long free = CAPACITY;
+
+    public static final class Count implements StateMachine<String, Long> {
+        private final transient String version;
+        private long total;
+
+        Count(String version) {
+            this.version = version;
+        }
+
+        @Override
+        public Long apply(String command, ApplyContext context) {
+            total++;
+            return context.index();
+        }
+
+        @Override
+        public String codeVersion() {
+            return version;
+        }
+    }
+
+    private MusterNode start(String version, String retention) {
+        Storage small = new Storage() {
+            @Override
+            public LogDevice files(LogDevice standard) {
+                return (LogDevice) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {LogDevice.class}, (proxy, method, arguments) -> {
+                            try {
+                                return switch (method.getName()) {
+                                    case "capacity" -> CAPACITY;
+                                    case "room" -> free;
+                                    default -> method.invoke(standard, arguments);
+                                };
+                            } catch (InvocationTargetException e) {
+                                throw e.getCause();
+                            }
+                        });
+            }
+        };
+        return MusterNode.builder()
+                .group(GROUP, new Count(version))
+                .storage(small)
+                .property("muster.preset", "testing")
+                .property("muster.node.id", "n1")
+                .property("muster.node.host", "127.0.0.1")
+                .property("muster.node.port", "0")
+                .property("muster.release", "off")
+                .property("muster.data.dir", directory.toString())
+                .property("muster.log.segment-size", "64KiB")
+                .property("muster.limits.command-size", "8KiB")
+                .property("muster.snapshot.entries", "50")
+                .property("muster.history.retention", retention)
+                .start();
+    }
+
+    private static long write(MusterNode node, int count) {
+        long index = 0;
+        for (int i = 0; i < count; i++) {
+            index = node.group(GROUP)
+                    .call(TypedStateMachine.of(new Count("")).encode("x".repeat(5000)), WriteOptions.of(TIMEOUT))
+                    .index();
+        }
+        return index;
+    }
+
+    private static History history(MusterNode node) {
+        return ReplicaAccess.of(node.administration()).orElseThrow().history();
+    }
+
+    private static long totalAt(MusterNode node, long index) {
+        Count copy = new Count("");
+        Rewindable code = new Rewindable() {
+            @Override
+            public void withCopy(Consumer<CommandHandler> use) {
+                use.accept(TypedStateMachine.of(copy));
+            }
+        };
+        return history(node).rewind(GROUP, code, index, null, TIMEOUT, past -> copy.total);
+    }
+
+    private long bytes() {
+        return Stream.ofNullable(directory.resolve("history").toFile().listFiles())
+                .flatMap(Stream::of)
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadline < 0, what);
+            Thread.sleep(20);
+        }
+    }
+
+    @Test
+    void theHistoryKeepsItsBoundAndYieldsToTheLog() throws InterruptedException {
+        try (MusterNode node = start("1", "1h")) {
+            write(node, 1);
+            await("the first file", () -> bytes() > 0);
+            write(node, 500);
+            await(
+                    "the warning",
+                    () -> history(node).spans(TIMEOUT).getFirst().shortened().contains("only 1 MiB"));
+            await("a quarter of the disk", () -> bytes() <= CAPACITY / 4);
+            free = CAPACITY / 10;
+            await("an empty history", () -> bytes() == 0);
+            write(node, 60);
+            free = CAPACITY;
+            await("a new history", () -> bytes() > 0);
+            long index = write(node, 1);
+            write(node, 60);
+            assertEquals(562, totalAt(node, index));
+        }
+        start("1", "0s").close();
+        assertEquals(0, bytes());
+    }
+
+    @Test
+    void withoutReleasesAMomentOfAnotherBuildIsRefusedToo() {
+        long old;
+        try (MusterNode node = start("1", "1h")) {
+            old = write(node, 3);
+        }
+        try (MusterNode node = start("2", "1h")) {
+            assertEquals(4, totalAt(node, write(node, 1)));
+            String message = assertThrows(ServiceException.class, () -> totalAt(node, old))
+                    .getMessage();
+            assertTrue(message.contains("needs build "), message);
+        }
+    }
+}
