@@ -30,7 +30,7 @@ final class Archiver {
     /** The number of snapshots within the retention that are kept however little is written. */
     private static final int STATES = 4;
 
-    private record Copy(SnapshotReader from, LogDevice.File to, HistoryFile result) {}
+    private record Copy(SnapshotReader from, LogDevice.File to, RetainedFile result) {}
 
     final GroupArchive archive;
     private final LiveLog log;
@@ -149,7 +149,7 @@ final class Archiver {
         if (interrupted || archive.states.isEmpty()) {
             return true;
         }
-        HistoryFile kept = archive.states.lastEntry().getValue();
+        RetainedFile kept = archive.states.lastEntry().getValue();
         return newest.last().index() > kept.last()
                 && (kept.last() < lastRelease
                         || bytesSinceState >= newest.content().bytes()
@@ -163,7 +163,7 @@ final class Archiver {
         }
         try {
             long index = snapshot.last().index();
-            HistoryFile result = new HistoryFile(
+            RetainedFile result = new RetainedFile(
                     archive.prefix,
                     true,
                     index,
@@ -195,7 +195,7 @@ final class Archiver {
             close();
             archive.device.rename(archive.temporary("state"), running.result.path());
             archive.add(running.result);
-            archive.device.forceDirectory(HistoryFile.DIRECTORY);
+            archive.device.forceDirectory(RetainedFile.DIRECTORY);
         }
     }
 

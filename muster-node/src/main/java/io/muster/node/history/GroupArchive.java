@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class GroupArchive {
     private static final int FILE_BYTES = 1 << 20;
 
-    final NavigableMap<Long, HistoryFile> states = new ConcurrentSkipListMap<>();
-    final NavigableMap<Long, HistoryFile> entries = new ConcurrentSkipListMap<>();
+    final NavigableMap<Long, RetainedFile> states = new ConcurrentSkipListMap<>();
+    final NavigableMap<Long, RetainedFile> entries = new ConcurrentSkipListMap<>();
     final LogDevice device;
     final String prefix;
 
@@ -27,7 +27,7 @@ final class GroupArchive {
 
     // The file that takes the next entries. That of an earlier process may end with a torn record, so it is never
     // continued.
-    private @Nullable HistoryFile open;
+    private @Nullable RetainedFile open;
 
     GroupArchive(LogDevice device, String prefix) {
         this.device = device;
@@ -44,13 +44,13 @@ final class GroupArchive {
     }
 
     @Nullable
-    HistoryFile holding(long index) {
-        Map.Entry<Long, HistoryFile> found = entries.floorEntry(index);
+    RetainedFile holding(long index) {
+        Map.Entry<Long, RetainedFile> found = entries.floorEntry(index);
         return found == null || found.getValue().last() < index ? null : found.getValue();
     }
 
-    void add(HistoryFile file) {
-        HistoryFile replaced = (file.state() ? states : entries).put(file.first(), file);
+    void add(RetainedFile file) {
+        RetainedFile replaced = (file.state() ? states : entries).put(file.first(), file);
         bytes.addAndGet(file.bytes() - (replaced == null ? 0 : replaced.bytes()));
         open = null;
         if (replaced != null && !replaced.path().equals(file.path())) {
@@ -61,11 +61,11 @@ final class GroupArchive {
     /** Appends entries. A name never promises more than is durable, because the file is renamed after its fsync. */
     void append(List<Entry> added, long build) {
         long first = added.getFirst().index();
-        HistoryFile before = open != null && open.last() + 1 == first && open.bytes() < FILE_BYTES
+        RetainedFile before = open != null && open.last() + 1 == first && open.bytes() < FILE_BYTES
                 ? open
-                : new HistoryFile(prefix, false, first, first - 1, 0, build, false, 0);
+                : new RetainedFile(prefix, false, first, first - 1, 0, build, false, 0);
         open = null;
-        HistoryFile after = before.with(added);
+        RetainedFile after = before.with(added);
         ByteBuffer records = ByteBuffer.allocate((int) (after.bytes() - before.bytes()));
         added.forEach(entry -> RecordFormat.put(entry, 0, records));
         String path = before.bytes() == 0 ? temporary("entries") : before.path();
@@ -76,11 +76,11 @@ final class GroupArchive {
         device.rename(path, after.path());
         add(after);
         open = after;
-        device.forceDirectory(HistoryFile.DIRECTORY);
+        device.forceDirectory(RetainedFile.DIRECTORY);
     }
 
     String temporary(String kind) {
-        return HistoryFile.DIRECTORY + "/" + prefix + "-" + kind + ".tmp";
+        return RetainedFile.DIRECTORY + "/" + prefix + "-" + kind + ".tmp";
     }
 
     LogDevice.File create(String path) {
@@ -98,7 +98,7 @@ final class GroupArchive {
     void expire(long cutoff) {
         long needed = states.values().stream()
                 .takeWhile(state -> state.millis() <= cutoff)
-                .mapToLong(HistoryFile::last)
+                .mapToLong(RetainedFile::last)
                 .max()
                 .orElse(0);
         states.headMap(needed).values().forEach(this::delete);
@@ -110,9 +110,9 @@ final class GroupArchive {
 
     /** Deletes the oldest file, and returns false if there is none. */
     boolean deleteOldest() {
-        Optional<HistoryFile> oldest = Stream.of(entries, states)
+        Optional<RetainedFile> oldest = Stream.of(entries, states)
                 .flatMap(files -> files.values().stream().limit(1))
-                .min(Comparator.comparingLong(HistoryFile::last));
+                .min(Comparator.comparingLong(RetainedFile::last));
         oldest.ifPresent(this::delete);
         return oldest.isPresent();
     }
@@ -122,7 +122,7 @@ final class GroupArchive {
         entries.values().forEach(this::delete);
     }
 
-    private void delete(HistoryFile file) {
+    private void delete(RetainedFile file) {
         deleteIfPresent(file.path());
         (file.state() ? states : entries).remove(file.first());
         bytes.addAndGet(-file.bytes());

@@ -123,7 +123,7 @@ final class Rebuild {
             if (entry == null || entry.index() != state.applied() + 1) {
                 throw timeline.missing(moment, state.applied());
             }
-            if (HistoryFile.millisOf(entry) > millis) {
+            if (RetainedFile.millisOf(entry) > millis) {
                 return;
             }
             if (lacksKeys
@@ -134,7 +134,7 @@ final class Rebuild {
                 // The write may repeat one whose key is missing, and would then run twice.
                 throw timeline.missing(moment, state.applied());
             }
-            timed = millis == Long.MAX_VALUE || HistoryFile.millisOf(entry) > 0 ? entry.index() : timed;
+            timed = millis == Long.MAX_VALUE || RetainedFile.millisOf(entry) > 0 ? entry.index() : timed;
             state.apply(entry);
             Thread.interrupted();
             if (state.releases().missingKeys() != 0) {
@@ -153,7 +153,7 @@ final class Rebuild {
             String label = labels.apply(active);
             throw needs("release " + ReleaseLedger.name(active) + (label == null ? "" : " (" + label + ")"));
         }
-        HistoryFile file = timeline.archive.holding(timed);
+        RetainedFile file = timeline.archive.holding(timed);
         long build = file == null || file.tag() == builds.build() ? builds.buildAt(timed) : file.tag();
         if (active == 0 && build != builds.build()) {
             throw needs("build " + Long.toHexString(build));

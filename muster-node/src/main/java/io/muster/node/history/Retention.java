@@ -139,17 +139,17 @@ public final class Retention implements LogMaintenance.Task {
                 archiver.archive.clear();
             }
         }
-        for (String name : device.list(HistoryFile.DIRECTORY)) {
-            HistoryFile file = HistoryFile.find(device, name);
+        for (String name : device.list(RetainedFile.DIRECTORY)) {
+            RetainedFile file = RetainedFile.find(device, name);
             GroupArchive archive = file == null ? null : archives.get(file.prefix());
             if (file != null && archive != null) {
                 archive.add(file);
             } else {
-                device.delete(HistoryFile.DIRECTORY + "/" + name);
+                device.delete(RetainedFile.DIRECTORY + "/" + name);
             }
         }
-        if (device.exists(HistoryFile.DIRECTORY)) {
-            device.forceDirectory(HistoryFile.DIRECTORY);
+        if (device.exists(RetainedFile.DIRECTORY)) {
+            device.forceDirectory(RetainedFile.DIRECTORY);
         }
         opened = true;
     }

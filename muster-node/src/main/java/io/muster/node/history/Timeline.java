@@ -26,7 +26,7 @@ final class Timeline {
     record Start(
             long index,
             long millis,
-            @Nullable HistoryFile file,
+            @Nullable RetainedFile file,
             @Nullable EntryId snapshot) {}
 
     final LiveLog log;
@@ -78,7 +78,7 @@ final class Timeline {
 
     private List<Entry> archived(long index) {
         for (int attempt = 1; ; attempt++) {
-            HistoryFile file = archive.holding(index);
+            RetainedFile file = archive.holding(index);
             try {
                 return file == null ? List.of() : file.readEntries(archive.device);
             } catch (UncheckedIOException e) {
@@ -106,7 +106,7 @@ final class Timeline {
         long last = Math.max(
                 end, Math.min(log.group.status().commit(), log.group.status().durable()));
         for (long next = index + 1; next <= last; ) {
-            HistoryFile file = archive.holding(next);
+            RetainedFile file = archive.holding(next);
             if (file != null && !file.voids()) {
                 next = file.last() + 1;
                 continue;
@@ -136,11 +136,11 @@ final class Timeline {
     /** Returns the states at which a rebuild can begin, the oldest first. */
     List<Start> starts() {
         NavigableMap<Long, Start> all = new TreeMap<>();
-        HistoryFile first = archive.holding(1);
+        RetainedFile first = archive.holding(1);
         if (first != null && first.millis() > 0) {
             all.put(0L, new Start(0, first.millis(), null, null));
         } else if (firstIndex() == 1) {
-            long millis = HistoryFile.firstMillis(read(1, end).entries());
+            long millis = RetainedFile.firstMillis(read(1, end).entries());
             all.put(0L, new Start(0, millis, null, null));
         }
         archive.states.forEach((index, file) -> all.put(index, new Start(index, file.millis(), file, null)));

@@ -111,7 +111,7 @@ final class WriteSearch {
     }
 
     private @Nullable Match match(Entry entry) {
-        Instant time = Instant.ofEpochMilli(HistoryFile.millisOf(entry));
+        Instant time = Instant.ofEpochMilli(RetainedFile.millisOf(entry));
         if (entry.kind() != EntryKind.COMMAND || time.isBefore(search.since()) || !time.isBefore(search.before())) {
             return null;
         }

@@ -14,6 +14,7 @@ import io.muster.inspect.History;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
 import io.muster.log.LogDevice;
+import io.muster.node.fixture.Await;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Storage;
 import java.io.File;
@@ -21,7 +22,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -126,29 +126,21 @@ class RetentionTest {
                 .sum();
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() - deadline < 0, what);
-            Thread.sleep(20);
-        }
-    }
-
     @Test
-    void theHistoryKeepsItsBoundAndYieldsToTheLog() throws InterruptedException {
+    void theHistoryKeepsItsBoundAndYieldsToTheLog() {
         try (MusterNode node = start("1", "1h")) {
             write(node, 1);
-            await("the first file", () -> bytes() > 0);
+            Await.until("the first file", () -> bytes() > 0);
             write(node, 500);
-            await(
+            Await.until(
                     "the warning",
                     () -> history(node).spans(TIMEOUT).getFirst().shortened().contains("only 1 MiB"));
-            await("a quarter of the disk", () -> bytes() <= CAPACITY / 4);
+            Await.until("a quarter of the disk", () -> bytes() <= CAPACITY / 4);
             free = CAPACITY / 10;
-            await("an empty history", () -> bytes() == 0);
+            Await.until("an empty history", () -> bytes() == 0);
             write(node, 60);
             free = CAPACITY;
-            await("a new history", () -> bytes() > 0);
+            Await.until("a new history", () -> bytes() > 0);
             long index = write(node, 1);
             write(node, 60);
             assertEquals(562, totalAt(node, index));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param tag the CRC32C of a state, or the build that ran when the records were kept
  * @param voids whether a record voids a write
  */
-record HistoryFile(
+record RetainedFile(
         String prefix, boolean state, long first, long last, long millis, long tag, boolean voids, long bytes) {
     static final String DIRECTORY = "history";
 
@@ -37,13 +37,13 @@ record HistoryFile(
             Pattern.compile("(\\w+-\\w+)-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})-([0-9a-f]{1,16})-([sev])\\.past");
 
     /** Returns the file with a name in {@link #DIRECTORY}, or null if the name is not of this form. */
-    static @Nullable HistoryFile find(LogDevice device, String name) {
+    static @Nullable RetainedFile find(LogDevice device, String name) {
         Matcher parts = NAME.matcher(name);
         if (!parts.matches()) {
             return null;
         }
         try (LogDevice.File file = device.open(DIRECTORY + "/" + name)) {
-            return new HistoryFile(
+            return new RetainedFile(
                     parts.group(1),
                     parts.group(6).equals("s"),
                     Long.parseLong(parts.group(2)),
@@ -69,8 +69,8 @@ record HistoryFile(
     }
 
     /** Returns this file as it is after entries have been appended. */
-    HistoryFile with(List<Entry> entries) {
-        return new HistoryFile(
+    RetainedFile with(List<Entry> entries) {
+        return new RetainedFile(
                 prefix,
                 false,
                 first,
@@ -90,7 +90,7 @@ record HistoryFile(
 
     static long firstMillis(List<Entry> entries) {
         return entries.stream()
-                .mapToLong(HistoryFile::millisOf)
+                .mapToLong(RetainedFile::millisOf)
                 .filter(each -> each > 0)
                 .findFirst()
                 .orElse(0);
