@@ -159,8 +159,12 @@ class ErasureTest {
             // The files change once the write timeout has passed.
             load(writes, 29);
             disk(victim).crashAfter(random.nextInt(1, 120));
-            while (!interrupted.isDone() || sim.isRunning(victim)) {
+            while (!interrupted.isDone()) {
                 load(writes, 1);
+            }
+            // The crash may not have come yet, and the future of a snapshot read reports it as a mere failure.
+            if (sim.isRunning(victim)) {
+                sim.crash(victim);
             }
             restartAll();
             CompletableFuture<ErasureReport> second = eraseInBackground();
@@ -189,6 +193,7 @@ class ErasureTest {
 
     private void load(List<CompletableFuture<String>> writes, int count) {
         for (int i = 0; i < count; i++) {
+            assertTrue(writes.size() < 2000, "the run does not end");
             writes.add(sim.node("n1").group(SUM).writeAsync("load", WAIT));
             sim.runFor(Duration.ofMillis(100));
         }

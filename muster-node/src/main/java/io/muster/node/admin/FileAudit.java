@@ -74,7 +74,7 @@ record FileAudit(String member, Map<Integer, Long> erased) {
 
     private static String remedy(String name) {
         if (SNAPSHOT.matcher(name).matches()) {
-            return "do not delete this snapshot: repair its group, or retire it with muster.groups.retired";
+            return "do not delete this snapshot: it goes once its group is erased, or retired if it no longer runs";
         }
         if (name.matches("blobs-.*\\.mv")) {
             return "the cache of closed workflows has unerased free space: stop the member, delete it, and start";
