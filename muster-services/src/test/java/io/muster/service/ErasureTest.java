@@ -263,6 +263,10 @@ class ErasureTest {
         map("n1").remove("person");
 
         assertEquals(sim.ids(), erase().erased());
+        for (String id : sim.ids()) {
+            disk(id).stop(SimDisk.Loss.ALL);
+            sim.crash(id);
+        }
         assertEquals(List.of(), filesWith("forgotten", "n1", "n2", "n3"));
     }
 
