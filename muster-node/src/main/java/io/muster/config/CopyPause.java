@@ -72,7 +72,8 @@ public final class CopyPause {
                 ? NodeCodes.COPY_PAUSED
                         + " this cluster is a copy, restored under another cluster name. Its jobs, workflows,"
                         + " consumers, schedules, singletons and outbox are paused. Once it cannot reach the"
-                        + " systems of the original, run 'muster resume', or set muster.restore.resume=true"
+                        + " systems of the original, run 'muster resume', or set muster.restore.resume to this"
+                        + " cluster's name"
                 : null;
     }
 }

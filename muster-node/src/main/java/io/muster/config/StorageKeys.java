@@ -109,10 +109,10 @@ public final class StorageKeys {
             .describe("Backup file that a new cluster [restores](backup.md#restoring). Set it on all nodes. A node"
                     + " that has data ignores it.");
 
-    public static final ConfigKey<Boolean> RESTORE_RESUME = KEYS.flag("muster.restore.resume")
-            .byDefault("false")
-            .describe("Whether a [copy under another cluster name](backup.md#copies) runs its work. That cannot"
-                    + " be undone.");
+    public static final ConfigKey<Optional<String>> RESTORE_RESUME = KEYS.text("muster.restore.resume")
+            .optional()
+            .describe("The `muster.cluster.name` of a [restored copy](backup.md#copies) that may run its work."
+                    + " That cannot be undone.");
 
     private StorageKeys() {}
 }

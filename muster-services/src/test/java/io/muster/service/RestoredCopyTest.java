@@ -182,8 +182,10 @@ class RestoredCopyTest {
     }
 
     @Test
-    void aPropertyResumesACopy() {
-        keys.put("muster.restore.resume", "true");
+    void aPropertyResumesOnlyTheCopyThatItNames() {
+        keys.put("muster.restore.resume", "staging");
+        restoreAs("preview");
+        assertPaused();
         restoreAs("staging");
         assertEquals(ALL, ran);
     }

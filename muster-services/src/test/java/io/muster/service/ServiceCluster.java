@@ -18,6 +18,9 @@ import java.util.stream.LongStream;
 
 /** Simulated nodes that run services, for the tests of this module. */
 public final class ServiceCluster implements AutoCloseable {
+    /** Further properties for the nodes that start from now on. */
+    public final Map<String, String> nextStart = new TreeMap<>();
+
     /** The election timeout of these nodes. */
     public static final Duration T = Duration.ofSeconds(1);
     /** The time to live of their leases. */
@@ -44,6 +47,7 @@ public final class ServiceCluster implements AutoCloseable {
         MusterConfig config = MusterConfig.read(all::get, all.keySet()).orThrow();
         SimNodes.Builder builder = SimNodes.builder(seed)
                 .nodes(3)
+                .properties(id -> nextStart)
                 .groups(id -> {
                     services.put(id, Services.prepare(config, List.of(enabled)));
                     Map<String, CommandHandler> handlers = new LinkedHashMap<>();

@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 0  8 magic "MUSTERDI"    16 8 number of the page    32 8 starts                       44 4 count
  * 8  4 crc32c of 12..8191  24 8 directory id          40 4 flags: 1 quarantined, 2 joins,
- *                                                                        4 witness, 8 fully joined, 16 to 64
- * ClusterTraits 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64 then
- * count times, as far as there is room: hash of the services u32 7928 32 times: incarnation u64 of one of the last
- * starts 8184 8 readmission version
+ *                                                                        4 witness, 8 fully joined,
+ *                                                                        16 to 64 the cluster's traits
+ * 12 4 version = 1         48 count times: key u64 | directory id u64 | starts u64 | incarnation u64
+ *                          then count times, as far as there is room: hash of the services u32
+ *                          7928 32 times: incarnation u64 of one of the last starts
+ *                          8184 8 readmission version
  * </pre>
  */
 public final class NodeMetadataFile {

@@ -413,7 +413,11 @@ public final class PeerRegistry {
     }
 
     private boolean resumes() {
-        return pause.isResumeWanted() || config.get(StorageKeys.RESTORE_RESUME);
+        // The property names the cluster, because a later copy may inherit it.
+        return pause.isResumeWanted()
+                || config.get(StorageKeys.RESTORE_RESUME)
+                        .filter(config.node().clusterName()::equals)
+                        .isPresent();
     }
 
     private void adopt(ClusterTraits known) {

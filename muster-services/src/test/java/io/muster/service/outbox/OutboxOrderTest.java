@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.service.internal.Waits;
 import io.muster.service.topic.Retention;
 import io.muster.service.workflow.StartOptions;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The order of successive transactions, and the wait for a start that is still in the outbox. */
 @Tag("slow")
@@ -49,6 +52,22 @@ class OutboxOrderTest extends OutboxFixture {
 
         assertEquals(List.of(items, items), List.of(published("t"), told));
         assertEquals(Optional.of("w " + String.join(" ", items)), workflow("w").poll());
+    }
+
+    @Test
+    void aPausedCopyRelaysNothingUntilItIsResumed(@TempDir Path directory) throws SQLException {
+        open();
+        cluster.sim().restore(services().node().administration().backup(directory, 1, LIMIT));
+        cluster.nextStart.put("muster.cluster.name", "staging");
+        cluster.sim().ids().forEach(cluster.sim()::restart);
+        pass(15);
+        publish("t", "held");
+        pass(10);
+        assertEquals(List.of(), published("t"));
+
+        assertEquals(List.of(), new CopyResumption(services().node()).resumeAll(LIMIT));
+        pass(20);
+        assertEquals(List.of("held"), published("t"));
     }
 
     @Test

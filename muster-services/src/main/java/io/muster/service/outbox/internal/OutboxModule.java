@@ -3,6 +3,7 @@ package io.muster.service.outbox.internal;
 import io.muster.Host;
 import io.muster.MusterNode;
 import io.muster.ServiceException;
+import io.muster.config.CopyPause;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.LogClock;
@@ -100,7 +101,8 @@ public final class OutboxModule implements ServiceModule, ProblemSource {
                 host,
                 client
                         ? batch -> RelayRequests.send(node, batch)
-                        : batch -> relay.relay(batch, running().workers()::submitSuccessor));
+                        : batch -> !CopyPause.of(node).isPaused()
+                                && relay.relay(batch, running().workers()::submitSuccessor));
         OutboxStarts starts = new OutboxStarts(database, table);
         contexts.usePendingStarts(starts);
         // A JDBC driver may block for a long time, so it must not run on the shared threads of the services.
