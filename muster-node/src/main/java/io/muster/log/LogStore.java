@@ -4,6 +4,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.Restored;
 import io.muster.raft.Write;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /**
@@ -87,6 +88,20 @@ public interface LogStore extends AutoCloseable {
      * @return bytes, 0 if the log holds no entry of the group
      */
     long span(int group);
+
+    /**
+     * Reads like {@link #read}, for a caller that can do without the entries. By default it also fails like that
+     * method.
+     *
+     * @param group id of the group
+     * @param from the first index
+     * @param to the last index
+     * @param maxBytes the limit of the total size
+     * @return the entries, or empty if they are unreadable and the log remains usable
+     */
+    default Optional<List<Entry>> tryRead(int group, long from, long to, long maxBytes) {
+        return Optional.of(read(group, from, to, maxBytes));
+    }
 
     /**
      * Writes and fsyncs an empty batch as proof that the preceding batch is durable. Without that proof, recovery

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.random.RandomGenerator;
 
@@ -342,18 +343,32 @@ public final class SegmentedLog implements LogStore {
     }
 
     @Override
-    public List<Entry> read(int group, long from, long to, long maxBytes) {
+    public Optional<List<Entry>> tryRead(int group, long from, long to, long maxBytes) {
         checkUsable();
+        try {
+            return Optional.of(readStored(group, from, to, maxBytes));
+        } catch (LogFailedException | UncheckedIOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    private List<Entry> readStored(int group, long from, long to, long maxBytes) {
         Groups.Group found = groups.find(group);
         long last = found == null ? 0 : Math.min(to, found.state.terms().lastIndex());
         if (found == null || from <= found.state.terms().base().index() || from > last) {
             return List.of();
         }
+        List<Entry> result = reader.read(group, found, file, new EntryReader.ReadRange(from, last, maxBytes));
+        entriesRead += result.size();
+        publish();
+        return result;
+    }
+
+    @Override
+    public List<Entry> read(int group, long from, long to, long maxBytes) {
+        checkUsable();
         try {
-            List<Entry> result = reader.read(group, found, file, new EntryReader.ReadRange(from, last, maxBytes));
-            entriesRead += result.size();
-            publish();
-            return result;
+            return readStored(group, from, to, maxBytes);
         } catch (LogFailedException e) {
             throw unreadable(e.offset(), "cannot read back entry " + from + " of group " + group, e);
         } catch (UncheckedIOException e) {

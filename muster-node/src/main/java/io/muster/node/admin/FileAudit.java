@@ -3,6 +3,7 @@ package io.muster.node.admin;
 import io.muster.inspect.Erasure.Holder;
 import io.muster.log.FileDevice;
 import io.muster.log.LogDevice;
+import io.muster.node.history.Retention;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ record FileAudit(String member, Map<Integer, Long> erased) {
                     + "|snap/(elsewhere|[0-9a-f-]+\\.(stop|snap\\.bad))|lost\\+found");
 
     /** Files whose owners report a failure of their erasure. */
-    private static final Pattern REWRITTEN = Pattern.compile("log/[0-9a-f-]+\\.(seg|tmp)|history/[^/]+\\.(past|tmp)");
+    private static final Pattern REWRITTEN = Pattern.compile("log/[0-9a-f-]+\\.(seg|tmp)");
 
     private static final Pattern SNAPSHOT = Pattern.compile(
             "snap/([0-9a-f]{8})(?:-([0-7][0-9a-f]{15})-[0-9a-f-]+\\.(?:snap|tmp|part)|\\.delta(?:\\.tmp)?)");
@@ -64,6 +65,9 @@ record FileAudit(String member, Map<Integer, Long> erased) {
     }
 
     private boolean isSafe(String name) {
+        if (name.startsWith("history/")) {
+            return Retention.owns(name.substring("history/".length()));
+        }
         Matcher snapshot = SNAPSHOT.matcher(name);
         if (!snapshot.matches()) {
             return METADATA.matcher(name).matches() || REWRITTEN.matcher(name).matches();

@@ -105,8 +105,9 @@ final class Archiver {
                 && archive.lastIndex() > 0
                 && stored.restored(log.id()).terms().holds(newest.last());
         for (int step = 0; newest != null && more && step < START_STEPS_MAX; step++) {
-            List<Entry> entries =
-                    stored.read(log.id(), archive.lastIndex() + 1, newest.last().index(), STEP_BYTES);
+            List<Entry> entries = stored.tryRead(
+                            log.id(), archive.lastIndex() + 1, newest.last().index(), STEP_BYTES)
+                    .orElse(List.of());
             keep(entries);
             more = !entries.isEmpty();
         }
@@ -119,6 +120,10 @@ final class Archiver {
             interrupted |= read.first() > next;
             keep(read.entries());
             next = Math.max(next, read.first()) + read.entries().size();
+            if (read.unreadable()) {
+                interrupted = true;
+                next = Math.max(next, goal + 1);
+            }
             goal = read.entries().isEmpty() ? 0 : goal;
             caughtUpAt = next > goal ? now : caughtUpAt;
         }

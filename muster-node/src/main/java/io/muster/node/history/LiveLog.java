@@ -12,6 +12,7 @@ import io.muster.snapshot.SnapshotContent;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,8 @@ final class LiveLog {
     /** The most that one read takes from the log thread, which writes nothing meanwhile. */
     private static final int PAGE_BYTES = 256 << 10;
 
-    /** Entries, and the first index that the log has. */
-    record Page(long first, List<Entry> entries) {}
+    /** Entries, and the first index that the log has. An unreadable page has no entries. */
+    record Page(long first, List<Entry> entries, boolean unreadable) {}
 
     /** A snapshot with its log time. */
     record Snapshot(EntryId last, long millis, SnapshotContent content) {}
@@ -52,7 +53,8 @@ final class LiveLog {
         CompletableFuture<Page> page = new CompletableFuture<>();
         Consumer<LogStore> query = log -> {
             long first = log.restored(id()).terms().base().index() + 1;
-            page.complete(new Page(first, log.read(id(), Math.max(first, from), to, PAGE_BYTES)));
+            Optional<List<Entry>> read = log.tryRead(id(), Math.max(first, from), to, PAGE_BYTES);
+            page.complete(new Page(first, read.orElse(List.of()), read.isEmpty()));
         };
         return access.loop()
                         .requests()

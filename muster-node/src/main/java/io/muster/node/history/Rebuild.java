@@ -162,6 +162,7 @@ final class Rebuild {
 
     private ServiceException needs(String build) {
         return History.refusal("group " + timeline.log.name() + " at " + moment + " needs " + build
-                + ", which this node does not run. Start one member with that build, and ask that member");
+                + ", which this node does not run. Start one member with that build, and ask that member."
+                + " Keep its muster.history.retention, without which the start deletes its history");
     }
 }

@@ -36,6 +36,12 @@ record RetainedFile(
     private static final Pattern NAME =
             Pattern.compile("(\\w+-\\w+)-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})-([0-9a-f]{1,16})-([sev])\\.past");
 
+    private static final Pattern TEMPORARY = Pattern.compile("[0-9a-f]+-[0-9a-f]+-(state|entries)\\.tmp");
+
+    static boolean isOwn(String name) {
+        return NAME.matcher(name).matches() || TEMPORARY.matcher(name).matches();
+    }
+
     /** Returns the file with a name in {@link #DIRECTORY}, or null if the name is not of this form. */
     static @Nullable RetainedFile find(LogDevice device, String name) {
         Matcher parts = NAME.matcher(name);

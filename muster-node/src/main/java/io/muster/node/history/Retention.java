@@ -128,7 +128,12 @@ public final class Retention implements LogMaintenance.Task {
         retryAt = now + RETRY_NANOS;
     }
 
-    /** Lists the files, and deletes those that are unfinished or belong to no archive. */
+    /** Returns whether a file in the history's directory is Muster's. The application may keep others there. */
+    public static boolean owns(String name) {
+        return RetainedFile.isOwn(name);
+    }
+
+    /** Lists Muster's files, and deletes those that are unfinished or belong to no archive. */
     private void open(boolean keeps) {
         Map<String, GroupArchive> archives = new HashMap<>();
         for (Archiver archiver : archivers.values()) {
@@ -144,7 +149,7 @@ public final class Retention implements LogMaintenance.Task {
             GroupArchive archive = file == null ? null : archives.get(file.prefix());
             if (file != null && archive != null) {
                 archive.add(file);
-            } else {
+            } else if (owns(name)) {
                 device.delete(RetainedFile.DIRECTORY + "/" + name);
             }
         }

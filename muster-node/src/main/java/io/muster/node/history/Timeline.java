@@ -73,6 +73,10 @@ final class Timeline {
         long later = archive.holding(index) != null
                 ? index
                 : Objects.requireNonNullElse(archive.entries.higherKey(index), Long.MAX_VALUE);
+        if (live.unreadable() && later >= live.first()) {
+            throw History.refusal("this node cannot read its log of group " + log.name() + " from index " + index
+                    + ". Ask another member, and check this one's disk");
+        }
         return later < live.first() ? archived(later) : live.entries();
     }
 

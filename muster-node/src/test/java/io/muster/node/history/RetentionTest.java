@@ -18,10 +18,16 @@ import io.muster.node.fixture.Await;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Storage;
 import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -160,6 +166,42 @@ class RetentionTest {
             String message = assertThrows(ServiceException.class, () -> totalAt(node, old))
                     .getMessage();
             assertTrue(message.contains("needs build "), message);
+        }
+    }
+
+    @Test
+    void aStartDeletesOnlyMustersFiles() throws IOException {
+        Path history = directory.resolve("history");
+        start("1", "0s").close();
+        Files.createDirectories(history);
+        for (String name : List.of("orders.csv", "orders.tmp", "orders.past", "ab-0-state.tmp")) {
+            Files.createFile(history.resolve(name));
+        }
+        start("1", "0s").close();
+        assertEquals(
+                Set.of("orders.csv", "orders.tmp", "orders.past"),
+                Set.of(history.toFile().list()));
+    }
+
+    @Test
+    void aDamagedLogIsRefusedAndHaltsNoNode() throws IOException {
+        try (MusterNode node = start("1", "0s")) {
+            long index = write(node, 3);
+            for (File segment : directory.resolve("log").toFile().listFiles((parent, name) -> name.endsWith(".seg"))) {
+                int at = Files.readString(segment.toPath(), StandardCharsets.ISO_8859_1)
+                        .indexOf("xxxxxxxx");
+                if (at >= 0) {
+                    try (RandomAccessFile file = new RandomAccessFile(segment, "rw")) {
+                        file.seek(at);
+                        file.write('y');
+                    }
+                }
+            }
+            String message = assertThrows(ServiceException.class, () -> totalAt(node, index))
+                    .getMessage();
+            assertTrue(message.contains("cannot read its log"), message);
+            assertEquals(List.of(), history(node).spans(TIMEOUT));
+            assertTrue(write(node, 1) > index);
         }
     }
 }

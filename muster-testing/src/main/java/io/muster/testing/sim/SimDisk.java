@@ -51,6 +51,9 @@ public final class SimDisk implements LogDevice {
      */
     private static final Pattern SIDE_FILES = Pattern.compile("(builds|promises|code-outlines)[^/]*");
 
+    /** No replica depends on the files in this directory, so a node may continue after their failures. */
+    private static final String HISTORY = "history";
+
     /** Begins the names of the files that meet no fault and draw no random number, so that seeds keep their runs. */
     private static final String OUTCOMES = "outcomes-";
 
@@ -332,6 +335,9 @@ public final class SimDisk implements LogDevice {
             if (directory.isEmpty() && SIDE_FILES.matcher(last).matches()) {
                 throw refusal(".: " + IO_ERROR);
             }
+            if (directory.equals(HISTORY)) {
+                throw refusal(directory + ": " + IO_ERROR);
+            }
             throw breaks((directory.isEmpty() ? "." : directory) + ": " + IO_ERROR);
         }
         List<Change> others = new ArrayList<>();
@@ -379,7 +385,8 @@ public final class SimDisk implements LogDevice {
             if (failure == null && full && position + total(buffers) > file.size()) {
                 failure = DiskFaults.WriteFailure.NO_SPACE;
             }
-            DiskFaults.Misdirection wrong = writing == Failpoint.WRITE_BATCH && !footer ? faults.takePlace() : null;
+            DiskFaults.Misdirection wrong =
+                    writing == Failpoint.WRITE_BATCH && !footer && !isHistory() ? faults.takePlace() : null;
             if (failure != null) {
                 writePrefix(position, failure, buffers);
             } else if (wrong != null) {
@@ -397,6 +404,10 @@ public final class SimDisk implements LogDevice {
                 to.write((int) at, buffer);
                 at += bytes;
             }
+        }
+
+        private boolean isHistory() {
+            return directoryOf(name).equals(HISTORY);
         }
 
         private static int total(ByteBuffer... buffers) {
@@ -421,7 +432,7 @@ public final class SimDisk implements LogDevice {
                 }
             }
             String what = name + ": write of " + total + " bytes at " + position + ": ";
-            if (writing == Failpoint.WRITE_BATCH) {
+            if (writing == Failpoint.WRITE_BATCH && !isHistory()) {
                 breaks(what + failure);
             }
             throw failure == DiskFaults.WriteFailure.NO_SPACE ? noSpace(name) : refusal(what + IO_ERROR);
@@ -451,7 +462,7 @@ public final class SimDisk implements LogDevice {
                 counts.add("disk: forces failed");
                 counts.add("disk: forces failed, " + failure);
                 file.failForce(failure);
-                throw SIDE_FILES.matcher(name).matches()
+                throw SIDE_FILES.matcher(name).matches() || isHistory()
                         ? refusal(name + ": " + IO_ERROR)
                         : breaks(name + ": " + IO_ERROR);
             }

@@ -9,6 +9,7 @@ import io.muster.raft.Write;
 import io.muster.testing.checker.Ledger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -107,6 +108,11 @@ final class SimLog implements LogStore {
     @Override
     public List<Entry> read(int group, long from, long to, long maxBytes) {
         return log.read(group, from, to, maxBytes);
+    }
+
+    @Override
+    public Optional<List<Entry>> tryRead(int group, long from, long to, long maxBytes) {
+        return log.tryRead(group, from, to, maxBytes);
     }
 
     @Override

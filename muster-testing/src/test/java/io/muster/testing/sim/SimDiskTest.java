@@ -387,4 +387,21 @@ class SimDiskTest {
                 OTHER,
                 disk.damage().proven(new SplittableRandom(1)).orElseThrow().file());
     }
+
+    @Test
+    void failuresOfTheHistoryDoNotBreakTheLog() {
+        LogDevice.File segment = durable(SEGMENT);
+        durable("history/a.past").close();
+        LogDevice.File file = disk.open("history/a.past");
+        disk.faults().misdirectNextWrite(SEGMENT, 0);
+        file.write(0, bytes(512, 1));
+        assertEquals(0, byteAt(segment, 0));
+        disk.faults().cutNextWriteShort(DiskFaults.WriteFailure.IO_ERROR);
+        assertThrows(UncheckedIOException.class, () -> file.write(0, bytes(512, 1)));
+        disk.faults().failNextForce(DiskFaults.ForceFailure.PAGES_DROPPED);
+        assertThrows(UncheckedIOException.class, file::force);
+        disk.faults().failNextDirectoryForce();
+        assertThrows(UncheckedIOException.class, () -> disk.forceDirectory("history"));
+        assertNull(disk.broken());
+    }
 }
