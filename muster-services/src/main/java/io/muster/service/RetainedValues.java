@@ -4,10 +4,13 @@ import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.MusterNode;
+import io.muster.ServiceException;
 import io.muster.inspect.Erasure;
+import io.muster.inspect.ReplicaAccess;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.Waits;
 import io.muster.service.topic.TopicStatus;
+import io.muster.service.topic.internal.ChangeSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +55,24 @@ record RetainedValues(Services services) {
                         node.id(), "the tables of group " + name, String.valueOf(e.getMessage())));
             }
         });
+        node.groups().stream()
+                .filter(this::hasBacklog)
+                .forEach(name -> holders.add(Erasure.Holder.kept(
+                        "events and jobs that wait in group " + name,
+                        null,
+                        "they stay until their relay; 'muster status' shows a stalled one")));
         return holders;
+    }
+
+    private boolean hasBacklog(String group) {
+        try {
+            return ReplicaAccess.of(services.node().administration())
+                    .filter(replicas ->
+                            replicas.history().codeOf(group) instanceof ChangeSource source && source.holdsAny())
+                    .isPresent();
+        } catch (ServiceException noLocalBeans) {
+            return false;
+        }
     }
 
     private Erasure.Holder describe(String table, long expiry) {

@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +48,7 @@ class ErasureTest {
     private static final String SUM = "sum";
 
     private final Map<String, Services> services = new TreeMap<>();
+    private Supplier<CommandHandler> machine = () -> TypedStateMachine.of(new Echo());
     private SimNodes sim;
 
     /** Counts its commands, and returns each as its result. */
@@ -78,7 +80,7 @@ class ErasureTest {
                             Services.prepare(
                                     MusterConfig.read(own::get, own.keySet()).orThrow(), List.of(wanted)));
                     Map<String, CommandHandler> handlers = services.get(id).handlers();
-                    handlers.put(SUM, TypedStateMachine.of(new Echo()));
+                    handlers.put(SUM, machine.get());
                     return handlers;
                 })
                 .onStart(node -> services.get(node.id()).attach(node))
@@ -306,5 +308,15 @@ class ErasureTest {
                 7,
                 Duration.between(sim.node("n1").host().clock().instant(), until.plus(WAIT))
                         .toDays());
+    }
+
+    @Test
+    void anEventThatWaitsForItsRelayIsNamed() {
+        machine = EchoHandler::withStream;
+        start(7, false, Service.TOPICS);
+        assertFalse(erase().toString().contains("that wait"));
+        sim.node("n1").group(SUM).call("x9".getBytes(StandardCharsets.UTF_8), WriteOptions.of(WAIT));
+
+        assertFalse(holder(erase(), "events and jobs that wait in group sum").failed());
     }
 }

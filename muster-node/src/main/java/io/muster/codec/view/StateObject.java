@@ -33,4 +33,12 @@ public record StateObject(String name, ObjectState state, Object instance, Suppl
         }
         return views;
     }
+
+    /** Returns whether the state has sensitive parts, or is unknown because Muster saves none of it. */
+    public boolean mayBeSensitive() {
+        return state.fields().isEmpty()
+                || state.fields().stream()
+                        .anyMatch(field -> field.sensitive()
+                                || !field.codec().sensitiveFields().isEmpty());
+    }
 }

@@ -105,11 +105,8 @@ public final class CollectionTypes {
         if (stored == null) {
             return null;
         }
-        // Classes of different packages can have one stored name, and differ in what is sensitive.
-        List<Shape> matching = shapes.values().stream()
-                .filter(shape -> shape.type().equals(stored))
-                .toList();
-        return matching.size() == 1 ? matching.getFirst() : simple(stored);
+        // No class is guessed, because two with one stored name can differ in their fields and what is sensitive.
+        return simple(stored);
     }
 
     private @Nullable Shape simple(String stored) {

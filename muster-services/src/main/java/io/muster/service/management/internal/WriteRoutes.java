@@ -9,6 +9,7 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
 import io.muster.codec.view.JsonWrite;
+import io.muster.codec.view.StateObject;
 import io.muster.json.Json;
 import io.muster.json.JsonText;
 import io.muster.service.Services;
@@ -141,6 +142,7 @@ public final class WriteRoutes {
             return Written.of(0, calls.size());
         }
         Group group = node.group(beans.groupOfBean(in));
+        boolean hides = hidesMessages(in, group.name(), write);
         List<String> failures = new ArrayList<>();
         List<String> results = new ArrayList<>();
         List<Long> indexes = new ArrayList<>();
@@ -155,7 +157,7 @@ public final class WriteRoutes {
                         results.add(write.show(result));
                     }
                 } catch (Throwable thrown) {
-                    failures.add(part.get(i).where + write.name() + " threw " + Names.shown(thrown.toString(), 500));
+                    failures.add(part.get(i).where + write.name() + " threw " + describe(thrown, hides));
                 }
             }
         });
@@ -165,6 +167,22 @@ public final class WriteRoutes {
                 failures.size(),
                 failures.stream().limit(FAILURES_SHOWN).toList(),
                 results.isEmpty() ? null : Json.parseExactly(results.getFirst()));
+    }
+
+    /** The message of an exception can quote any argument, and any state of the group. */
+    private boolean hidesMessages(Arguments in, String group, JsonWrite write) {
+        return !node.config().get(ServiceKeys.MANAGEMENT_ALLOW_UNMASKED)
+                && (write.parameters().stream()
+                                .anyMatch(each -> each.sensitive()
+                                        || !each.codec().sensitiveFields().isEmpty())
+                        || beans.read(in, group, (all, index) -> all.stream().anyMatch(StateObject::mayBeSensitive)));
+    }
+
+    private static String describe(Throwable thrown, boolean hidesMessage) {
+        return hidesMessage
+                ? thrown.getClass().getName() + "; its message may be sensitive, and needs "
+                        + ServiceKeys.MANAGEMENT_ALLOW_UNMASKED.name()
+                : Names.shown(thrown.toString(), 500);
     }
 
     private static BulkResult<byte[]> send(Group group, List<Call> calls, WriteOptions options) {

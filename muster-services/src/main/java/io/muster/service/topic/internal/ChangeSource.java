@@ -146,6 +146,11 @@ public final class ChangeSource
         return new EventRelay(node, group, outbox, new StartDestination(node, group.name(), receiver), stalls).start();
     }
 
+    /** Returns whether a snapshot would contain events or work. */
+    public boolean holdsAny() {
+        return !outbox.isEmpty();
+    }
+
     /** Returns whether work of a kind waits. */
     public boolean holds(WriteScope.Kind kind) {
         return outbox.holds(target -> target.work() == kind, event -> true);

@@ -112,6 +112,10 @@ final class EventOutbox {
         return bytes;
     }
 
+    synchronized boolean isEmpty() {
+        return queues.isEmpty() && retained.isEmpty();
+    }
+
     synchronized List<Target> targets() {
         return List.copyOf(queues.keySet());
     }
