@@ -6,11 +6,8 @@ import io.muster.service.internal.operations.Operation;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -18,7 +15,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +27,7 @@ final class RewindVerb implements Callable<Integer> {
     private static final Pattern RANGE = Pattern.compile("([1-9]\\d{0,17})(?:-(\\d{1,18}))?");
 
     private final CommonOptions cli;
+    private long uncompared;
 
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "A bean or collection; by default a whole group.")
     @Nullable
@@ -76,11 +73,16 @@ final class RewindVerb implements Callable<Integer> {
         }
         export.save(cli, file, out -> {
             long entries = at != null && key == null ? download(at, out) : select(out);
-            if (entries == 0) {
+            if (entries == 0 && uncompared == 0) {
                 cli.output.note("there are no such entries: check the name and the moment");
             }
             return entries;
         });
+        if (uncompared > 0) {
+            cli.output.note("muster: the result may be incomplete, because the masked parts of " + uncompared
+                    + " entries cannot be compared: repeat the command with --unmasked");
+            return MusterCli.FAILED;
+        }
         return 0;
     }
 
@@ -109,17 +111,13 @@ final class RewindVerb implements Callable<Integer> {
                         "--lost is '" + lost + "': use an index, or a range such as 120-135");
             }
 
-            Map<UUID, Long> before = hashes(download(Long.toString(first - 1), scratch));
-            Map<UUID, Long> after = hashesAt(Long.toString(last));
-            Map<UUID, Long> now = hashesAt("now");
-            before.entrySet().removeIf(entry -> entry.getValue().equals(after.get(entry.getKey())));
-            int changed = before.size();
-            before.keySet().removeIf(place -> !Objects.equals(after.get(place), now.get(place)));
-            if (changed > before.size()) {
-                cli.output.note(
-                        (changed - before.size()) + " entries are left out, because they have been written since");
-            }
-            return copy(scratch, line -> before.containsKey(placeOf(line)), out);
+            LostEntries entries = new LostEntries(
+                    LostEntries.summarize(download(Long.toString(first - 1), scratch)),
+                    summaryAt(Long.toString(last)),
+                    summaryAt("now"));
+            cli.output.note("a key may be written before you put it back: give 'beans call' a write that keeps a"
+                    + " present entry");
+            return copy(scratch, line -> isLost(entries, line), out);
         } finally {
             FileRetries.delete(scratch);
         }
@@ -131,24 +129,23 @@ final class RewindVerb implements Callable<Integer> {
         return scratch;
     }
 
-    private Map<UUID, Long> hashesAt(String moment) throws IOException {
+    private Map<UUID, Long> summaryAt(String moment) throws IOException {
         Path scratch = scratch();
         try {
-            return hashes(download(moment, scratch));
+            return LostEntries.summarize(download(moment, scratch));
         } finally {
             FileRetries.delete(scratch);
         }
     }
 
-    /** Hashes the lines of each key. A multimap has several. */
-    private static Map<UUID, Long> hashes(Path lines) throws IOException {
-        try (Stream<String> all = Files.lines(lines)) {
-            Map<UUID, Long> hashes = new HashMap<>();
-            all.filter(RewindVerb::isEntry)
-                    .forEach(line ->
-                            hashes.merge(placeOf(parse(line)), hash(line).getLeastSignificantBits(), Long::sum));
-            return hashes;
+    private boolean isLost(LostEntries entries, Map<?, ?> line) {
+        LostEntries.Fate fate = entries.next(line);
+        if (fate == LostEntries.Fate.WRITTEN_SINCE) {
+            cli.output.note("left out, because it has been written since: " + LostEntries.nameOf(line));
+        } else if (fate == LostEntries.Fate.UNCHANGED && line.containsKey("partial") && !export.unmasked) {
+            uncompared++;
         }
+        return fate == LostEntries.Fate.LOST;
     }
 
     private long copy(Path lines, Predicate<Map<?, ?>> wanted, Writer out) throws IOException {
@@ -168,20 +165,11 @@ final class RewindVerb implements Callable<Integer> {
         return entries;
     }
 
-    private static boolean isEntry(String line) {
+    static boolean isEntry(String line) {
         return !line.startsWith("{\"export\":") && !line.startsWith("{\"end\":");
     }
 
-    private static Map<?, ?> parse(String line) {
+    static Map<?, ?> parse(String line) {
         return Json.as(Json.parseExactly(line), Map.class);
-    }
-
-    private static UUID placeOf(Map<?, ?> line) {
-        return hash(Json.write(
-                Arrays.asList(line.get("bean"), line.get("field"), line.get("collection"), line.get("key"))));
-    }
-
-    private static UUID hash(String text) {
-        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -101,4 +101,37 @@ class HistoryVerbsTest {
             browser.awaitText("#past-writes", "No retained write matches");
         }
     }
+
+    private static String lastIndex(TestCluster cluster, String name) {
+        return cluster.muster("beans", "history", name)
+                .lines()
+                .toList()
+                .get(1)
+                .strip()
+                .split(" ", 2)[0];
+    }
+
+    @Test
+    void lostEntriesAreFoundByValueInAListAndNamedIfUncertain() {
+        try (TestCluster cluster = new TestCluster(directory, "n1")) {
+            Map<String, Customers.Customer> map = DataVerbsTest.start(cluster);
+            var list = cluster.on("n1").services.collections().list("letters", String.class);
+            list.addAll(List.of("a", "b", "c", "b", "d"));
+            list.remove(1);
+            String index = lastIndex(cluster, "letters");
+            list.remove(0);
+            List<String> lost =
+                    cluster.muster("rewind", "letters", "--lost", index).lines().toList();
+            assertEquals(3, lost.size(), lost::toString);
+            assertTrue(lost.get(1).endsWith("\"key\":1,\"value\":\"b\"}"), lost::toString);
+
+            map.put("ada", new Customers.Customer("pro", 1, "right"));
+            map.put("ada", new Customers.Customer("pro", 1, "wrong"));
+            String rewind = "rewind accounts --lost " + lastIndex(cluster, "accounts");
+            assertFails(cluster, MusterCli.FAILED, rewind, "with --unmasked");
+            assertTrue(cluster.muster((rewind + " --unmasked").split(" ", -1)).contains("right"));
+            map.remove("ada");
+            assertFails(cluster, 0, rewind + " --unmasked", "written since: [\"accounts\",\"ada\"]");
+        }
+    }
 }

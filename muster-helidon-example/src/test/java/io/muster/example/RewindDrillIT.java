@@ -97,6 +97,7 @@ class RewindDrillIT {
         long began = System.nanoTime();
         String index = indexIn(step(steps.get(0)));
         assertTrue(step(steps.get(1).replace("INDEX", index)).contains("9999 entries"));
+        set(cluster.node("n1"), "A00008", -1);
         step(steps.get(2));
         Duration time = Duration.ofNanos(System.nanoTime() - began);
         System.out.printf(

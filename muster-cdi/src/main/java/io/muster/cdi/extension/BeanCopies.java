@@ -1,16 +1,13 @@
 package io.muster.cdi.extension;
 
 import io.muster.cdi.extension.model.LocalState;
-import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
-import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.replica.BeanCode;
 import io.muster.cdi.extension.replica.BeanStateMachine;
 import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.EventQueue;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.routing.CallRouter;
-import io.muster.codes.DeploymentWarnings;
 import io.muster.inspect.History;
 import io.muster.spi.CommandHandler;
 import java.util.List;
@@ -46,11 +43,10 @@ final class BeanCopies {
     void run(
             List<ReplicatedBean<?>> beans,
             LocalState local,
-            Problems checked,
             Supplier<ReplicaInstances> factory,
             BeanCode code,
             Consumer<CommandHandler> use) {
-        beans.forEach(bean -> requireContained(bean.javaClass(), local, checked));
+        beans.forEach(bean -> requireContained(bean.javaClass(), local));
         String group = beans.getFirst().group();
         Thread thread = Thread.currentThread();
         copies.put(thread, new Copy(null, null));
@@ -86,17 +82,16 @@ final class BeanCopies {
         }
     }
 
-    /** Refuses a bean whose writes are known to reach beyond its own instance. */
-    private static void requireContained(Class<?> bean, LocalState local, Problems checked) {
+    /** Refuses a bean whose writes or initialization are known to reach beyond its own instance. */
+    private static void requireContained(Class<?> bean, LocalState local) {
         String buffer = local.outsideBuffers().get(bean);
-        boolean fires = checked.each(Severity.WARNING).stream()
-                .anyMatch(warning -> warning.contains(DeploymentWarnings.EVENT_IN_WRITE)
-                        && warning.contains(" " + bean.getSimpleName() + ".")
-                        && warning.contains("replay"));
-        if (buffer != null || fires) {
-            throw History.refusal("a rewind would affect the running application, because a write of "
-                    + bean.getSimpleName() + (fires ? " calls Event.fire" : " fills " + buffer)
-                    + ". Restore a backup into another cluster");
+        String effect = buffer == null
+                ? local.outsideEffects().get(bean)
+                : "a write of " + bean.getSimpleName() + " fills " + buffer;
+        if (effect != null) {
+            throw History.refusal("a rewind would affect the running application, because " + effect
+                    + ". Restore a backup into another cluster. For later rewinds, do that work in an observer"
+                    + " that is not replicated");
         }
     }
 }

@@ -20,6 +20,7 @@ import jakarta.inject.Named;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class BeanCallTest {
     @AutoClose
-    private final Container container = Container.with(
+    private Container container = Container.with(
             Map.of("muster.management.allow-writes", "true", "muster.management.allow-unmasked", "true"),
             Stock.class,
             Prices.class);
@@ -147,5 +148,38 @@ class BeanCallTest {
     void anInjectedMapIsKnownBeforeItsFirstUse() {
         post("collections/put?name=prices&idempotencyKey=a", "{\"input\":{\"key\":\"A1\",\"value\":{\"cents\":3}}}")
                 .is(200, "\"done\":1");
+    }
+
+    @Replicated
+    static class Shelf {
+        final List<String> books = new ArrayList<>(List.of("atlas"));
+
+        @Write
+        public void take(String title) {
+            throw new IllegalStateException("only " + books);
+        }
+
+        @Write
+        public void unlock(@Sensitive String code) {
+            throw new IllegalStateException(code);
+        }
+    }
+
+    private void restartMasked(Class<?>... beans) {
+        container.close();
+        container = Container.with(Map.of("muster.management.allow-writes", "true"), beans);
+    }
+
+    @Test
+    void anExceptionShowsItsMessageOnlyIfNothingIsSensitive() {
+        String take = "beans/call?bean=Shelf&method=take&idempotencyKey=take";
+        String input = "{\"input\":[\"x\"]}";
+        String hidden = "IllegalStateException; its message may be sensitive";
+        restartMasked(Shelf.class, Prices.class);
+        post(take, input).is(200, "only [atlas]");
+        post(take.replace("take", "unlock"), input).is(200, hidden);
+        post("export", "").is(200, "\"positional\":true,\"key\":0,\"value\":\"atlas\"");
+        restartMasked(Shelf.class, Stock.class, Prices.class);
+        post(take, input).is(200, hidden);
     }
 }

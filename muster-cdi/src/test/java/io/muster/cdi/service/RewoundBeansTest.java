@@ -11,6 +11,7 @@ import io.muster.ServiceException;
 import io.muster.cdi.ApplyBatch;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
+import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Job;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
@@ -19,6 +20,7 @@ import io.muster.inspect.Inspectable;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.service.job.Jobs;
 import io.muster.testing.Sim;
+import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,6 +214,96 @@ class RewoundBeansTest {
                 } while (from != 0);
                 assertEquals(IntStream.range(0, 7).mapToObj(i -> i + "******").toList(), oldest ? all : all.reversed());
             }
+        }
+    }
+
+    @Replicated
+    public static class ReviewedBell {
+        @Inject
+        Event<Card> event;
+
+        @Write
+        @DeterminismReviewed("each node rings")
+        public void ring() {
+            event.fire(new Card("", ""));
+        }
+    }
+
+    @ApplicationScoped
+    public static class Board {
+        private final List<IntSupplier> readings = new ArrayList<>();
+
+        public void show(IntSupplier reading) {
+            readings.add(reading);
+        }
+    }
+
+    @Replicated
+    public static class Shown {
+        @Inject
+        Board board;
+
+        private int count;
+
+        @PostConstruct
+        void register() {
+            board.show(() -> count);
+        }
+
+        @Write
+        public void add() {
+            count++;
+        }
+    }
+
+    @Replicated
+    public static class Threaded {
+        int count;
+
+        @PostConstruct
+        void start() {
+            Thread.ofVirtual().start(() -> {});
+        }
+
+        @Write
+        public void add() {
+            count++;
+        }
+    }
+
+    @Replicated
+    public static class Seeded {
+        private static final List<String> FIRST = List.of("a", "b");
+        final List<String> names = new ArrayList<>();
+
+        @PostConstruct
+        void seed() {
+            FIRST.forEach(name -> names.add(name));
+        }
+
+        @Write
+        public void clear() {
+            names.clear();
+        }
+    }
+
+    @Test
+    void reviewedEffectsAndThoseOfInitializersAreRefusedToo() {
+        Map.of(ReviewedBell.class, "calls Event.fire", Shown.class, "hands the instance", Threaded.class, ".start()")
+                .forEach((bean, reason) -> {
+                    try (Sim sim = Sim.open(1, 1, bean, Board.class)) {
+                        String message = assertThrows(
+                                        ServiceException.class,
+                                        () -> membersAt(history(sim.bean("n1", Cluster.class)), 1),
+                                        reason)
+                                .getMessage();
+                        assertTrue(message.contains(reason), message);
+                    }
+                });
+        try (Sim sim = Sim.open(1, 1, Seeded.class)) {
+            sim.bean("n1", Seeded.class).clear();
+            Cluster cluster = sim.bean("n1", Cluster.class);
+            assertEquals(List.of(), membersAt(history(cluster), cluster.glance().appliedIndex()));
         }
     }
 }

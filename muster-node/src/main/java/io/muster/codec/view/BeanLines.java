@@ -63,7 +63,7 @@ public final class BeanLines implements JsonLines.Part {
         } else if (value != null && field.shape() instanceof MapShape shape) {
             addMap(source, shape, (Map<?, ?>) value, spool);
         } else if (value != null && (field.shape() instanceof CollectionShape || field.shape() instanceof ArrayShape)) {
-            addElements(source, field.inner(), ArrayShape.elementsOf(value), spool);
+            addElements(source, field.inner(), value, spool);
         } else {
             spool.begin(source).value("value", field.shape(), value).end();
         }
@@ -89,25 +89,31 @@ public final class BeanLines implements JsonLines.Part {
         }
     }
 
-    private void addElements(String source, Shape<?> shape, Collection<?> all, JsonLines spool) throws IOException {
-        boolean set = all instanceof Set;
+    private void addElements(String source, Shape<?> shape, Object value, JsonLines spool) throws IOException {
+        Collection<?> all = ArrayShape.elementsOf(value);
+        Class<?> type = value.getClass();
         if (shape.isPlain()) {
             List<?> held = Arrays.asList(all.toArray());
             size += held.size();
-            deferred.add(out -> writeElements(source, shape, held, set, out));
+            deferred.add(out -> writeElements(source, shape, held, type, out));
         } else {
-            writeElements(source, shape, all, set, spool);
+            writeElements(source, shape, all, type, spool);
         }
     }
 
-    private static void writeElements(String source, Shape<?> shape, Collection<?> all, boolean set, JsonLines out)
+    private static void writeElements(String source, Shape<?> shape, Collection<?> all, Class<?> type, JsonLines out)
             throws IOException {
         int position = 0;
         for (Object element : all) {
             out.begin(source);
-            (set ? out.value("key", shape, element) : out.plain("key", position++))
-                    .value("value", shape, element)
-                    .end();
+            if (Set.class.isAssignableFrom(type)) {
+                out.value("key", shape, element);
+            } else if (Collection.class.isAssignableFrom(type)) {
+                out.position(position++);
+            } else {
+                out.plain("key", position++);
+            }
+            out.value("value", shape, element).end();
         }
     }
 }

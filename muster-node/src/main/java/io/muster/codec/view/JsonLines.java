@@ -69,6 +69,11 @@ public final class JsonLines {
         return this;
     }
 
+    /** Adds the key of an element whose position shifts when an earlier one is removed. */
+    public JsonLines position(int position) throws IOException {
+        return plain("positional", true).plain("key", position);
+    }
+
     /** Adds a live value. */
     JsonLines value(String name, Shape<?> shape, @Nullable Object value) throws IOException {
         JsonWriter writer = new JsonWriter(name(name), 1, unmasked);

@@ -23,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.Timer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,9 @@ final class CallVerdicts {
         if (flow.role() == DataFlow.Role.READ) {
             return inRead(context, owner, use, arguments);
         }
+        if (flow.role() != DataFlow.Role.OUTSIDE && flow.trace().outsideCall == null && actsOutside(owner, use)) {
+            flow.trace().outsideCall = name(owner, use);
+        }
         if (flow.role() == DataFlow.Role.WRITE) {
             threadLocals.onCall(context, owner, use, receiver);
             for (HeapObject object : receiver.objects()) {
@@ -123,6 +127,15 @@ final class CallVerdicts {
             return Optional.empty();
         }
         return Optional.of(flow.source(context, kind, name(owner, use), Remedies.remedy(kind, owner, use)));
+    }
+
+    private boolean actsOutside(Class<?> owner, ClassFile.Use use) {
+        return switch (flow.application().files().verdict(owner, use.method())) {
+            case EVENT, SEND, GAUGE, THREADS -> true;
+            // An initializer builds a client, or fetches the first state.
+            case HTTP -> !flow.isInitializing();
+            default -> owner == Timer.class && use.name().startsWith("schedule");
+        };
     }
 
     /** Traces a read's use of its caller's context. The value of a thread may be only logged, so it is followed. */

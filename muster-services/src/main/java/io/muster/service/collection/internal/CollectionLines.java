@@ -81,7 +81,7 @@ public final class CollectionLines implements JsonLines.Part {
             Bytes value = layout == Layout.SET ? keys[i] : rows[i].value();
             out.begin(source);
             if (layout == Layout.POSITIONS) {
-                out.plain("key", offset + i);
+                out.position(offset + i);
             } else if (layout != Layout.SINGLE) {
                 out.stored(
                         "key",

@@ -118,9 +118,9 @@ class DataRoutesTest {
         assertEquals(
                 List.of(
                         "{\"collection\":\"c\",\"value\":7}",
-                        "{\"collection\":\"f\",\"key\":0,\"value\":\"job\"}",
-                        "{\"collection\":\"l\",\"key\":0,\"value\":\"b\"}",
-                        "{\"collection\":\"l\",\"key\":1,\"value\":\"a\"}",
+                        "{\"collection\":\"f\",\"positional\":true,\"key\":0,\"value\":\"job\"}",
+                        "{\"collection\":\"l\",\"positional\":true,\"key\":0,\"value\":\"b\"}",
+                        "{\"collection\":\"l\",\"positional\":true,\"key\":1,\"value\":\"a\"}",
                         "{\"collection\":\"m\",\"key\":\"\",\"value\":9223372036854775807}",
                         "{\"collection\":\"p\",\"key\":\"k\",\"value\":1}",
                         "{\"collection\":\"p\",\"key\":\"k\",\"value\":2}",
@@ -271,5 +271,16 @@ class DataRoutesTest {
                             .collect(Collectors.toSet()),
                     Set.copyOf(entries(admin("n1").post("export", ""))));
         }
+    }
+
+    interface Other {
+        record Card(String owner, String number) {}
+    }
+
+    @Test
+    void theClassOfAnotherCollectionIsNotGuessed() {
+        start(1, KEYS).map("cards", String.class, Card.class).put("a", new Card("ada", "4111"));
+        cluster.on("n2").collections().map("others", String.class, Other.Card.class);
+        admin("n2").post("export?collection=cards", "").is(200, "\"value\":\"(not shown)\",\"partial\":true");
     }
 }

@@ -1,0 +1,76 @@
+package io.muster.cli;
+
+import io.muster.json.Json;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Compares the exports from before some writes, after them, and now. An entry is identified by its key. An element of a
+ * list or queue is identified by its value, and equal ones are counted.
+ */
+record LostEntries(Map<UUID, Long> before, Map<UUID, Long> after, Map<UUID, Long> now) {
+    /** What has become of a former entry. */
+    enum Fate {
+        UNCHANGED,
+        LOST,
+        WRITTEN_SINCE
+    }
+
+    /** Returns the count of each element, and a hash of the lines of each key. A multimap has several. */
+    static Map<UUID, Long> summarize(Path export) throws IOException {
+        try (Stream<String> all = Files.lines(export)) {
+            Map<UUID, Long> summary = new HashMap<>();
+            all.filter(RewindVerb::isEntry).forEach(text -> {
+                Map<?, ?> line = RewindVerb.parse(text);
+                summary.merge(identity(line), isElement(line) ? 1 : hash(text).getLeastSignificantBits(), Long::sum);
+            });
+            return summary;
+        }
+    }
+
+    /** Judges a line of the first export. Call it once for each, because it counts elements down. */
+    Fate next(Map<?, ?> line) {
+        UUID id = identity(line);
+        if (isElement(line)) {
+            long ordinal = before.merge(id, -1L, Long::sum);
+            if (ordinal < after.getOrDefault(id, 0L)) {
+                return Fate.UNCHANGED;
+            }
+            return ordinal < now.getOrDefault(id, 0L) ? Fate.WRITTEN_SINCE : Fate.LOST;
+        }
+        if (Objects.equals(before.get(id), after.get(id))) {
+            return Fate.UNCHANGED;
+        }
+        return Objects.equals(after.get(id), now.get(id)) ? Fate.LOST : Fate.WRITTEN_SINCE;
+    }
+
+    static String nameOf(Map<?, ?> line) {
+        return describe(line, "key");
+    }
+
+    private static String describe(Map<?, ?> line, String last) {
+        return Json.write(Stream.of("bean", "field", "collection", last)
+                .filter(line::containsKey)
+                .map(line::get)
+                .toList());
+    }
+
+    private static boolean isElement(Map<?, ?> line) {
+        return line.containsKey("positional");
+    }
+
+    private static UUID identity(Map<?, ?> line) {
+        return hash(describe(line, isElement(line) ? "value" : "key"));
+    }
+
+    private static UUID hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+}
