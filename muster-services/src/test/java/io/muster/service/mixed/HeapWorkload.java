@@ -8,15 +8,18 @@ import io.muster.OverloadedException;
 import io.muster.service.Services;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
+import io.muster.service.internal.Waits;
 import io.muster.service.job.JobOptions;
 import io.muster.service.workflow.Request;
 import io.muster.service.workflow.StartOptions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -25,9 +28,6 @@ import java.util.stream.IntStream;
  */
 final class HeapWorkload implements Workload {
     private static final String PADDING = "r".repeat(40_000);
-
-    /** What the smallest heap allows, with the reserve beside the replies. */
-    private static final long SHARD_BYTES_MAX = 5 << 19;
 
     interface Ticket {
         @Rpc(persisted = true)
@@ -44,6 +44,11 @@ final class HeapWorkload implements Workload {
     private final List<String> replies = new ArrayList<>();
     private final List<String> jobs = new ArrayList<>();
     private final List<String> printed = new ArrayList<>();
+
+    /**
+     * What the smallest heap allows, with the reserve beside the replies. It is more if placement spreads the shards.
+     */
+    private long shardBytesMax;
 
     HeapWorkload(Tally tally) {
         this.tally = tally;
@@ -79,8 +84,14 @@ final class HeapWorkload implements Workload {
     @Override
     public void prepare(MixedCluster cluster) {
         Services services = cluster.on(cluster.running().getFirst());
-        assertThrows(OverloadedException.class, () -> IntStream.range(0, 60)
-                .forEach(key -> replies.add(draw(services, key))));
+        shardBytesMax = cluster.on("n2").node().metrics().get("muster_shard_max_bytes") * 5 / 4;
+        assertThrows(OverloadedException.class, () -> IntStream.range(0, 80).forEach(key -> {
+            replies.add(draw(services, key));
+            // A leader that began before it had met n2 logs the lower limit only once the shard is near it.
+            if ((long) key * PADDING.length() > shardBytesMax * 2 / 3) {
+                Waits.doneUninterruptibly(services.node().host(), new CompletableFuture<>(), Duration.ofMillis(500));
+            }
+        }));
     }
 
     @Override
@@ -113,7 +124,7 @@ final class HeapWorkload implements Workload {
     @Override
     public void verify(Services services) {
         IntStream.range(0, replies.size()).forEach(key -> repeat(services, key));
-        services.sharding().status().forEach(shard -> assertTrue(shard.bytes() < SHARD_BYTES_MAX, shard.toString()));
+        services.sharding().status().forEach(shard -> assertTrue(shard.bytes() < shardBytesMax, shard.toString()));
     }
 
     @Override
