@@ -45,6 +45,7 @@ final class MixedCluster implements AutoCloseable {
     private final Set<String> drained = new TreeSet<>();
     private final SimNodes sim;
     private @Nullable Path backupFile;
+    private final Map<String, String> ofCopy = new TreeMap<>();
 
     MixedCluster(long seed, Shape shape, List<Workload> workloads) {
         this.shape = shape;
@@ -79,11 +80,14 @@ final class MixedCluster implements AutoCloseable {
     }
 
     private Map<String, String> keysOf(String id, List<Workload> workloads) {
+        Map<String, String> keys = new TreeMap<>(ofCopy);
         if (isClient(id)) {
-            return Map.of("muster.role", "client");
+            keys.put("muster.role", "client");
+            return keys;
         }
-        Map<String, String> keys =
-                new TreeMap<>(drained.contains(id) ? Map.of("muster.placement.drain", "true") : Map.of());
+        if (drained.contains(id)) {
+            keys.put("muster.placement.drain", "true");
+        }
         workloads.forEach(workload -> keys.putAll(workload.configuration(id)));
         return keys;
     }
@@ -139,6 +143,11 @@ final class MixedCluster implements AutoCloseable {
         } else {
             on(node).sharding().setWeight(0);
         }
+    }
+
+    /** Gives later starts another cluster name, which makes a restored cluster a copy. */
+    void rename() {
+        ofCopy.put("muster.cluster.name", "copy");
     }
 
     /** Returns the running members. */

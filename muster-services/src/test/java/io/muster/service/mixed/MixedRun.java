@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.RequestException;
 import io.muster.service.Services;
+import io.muster.service.backup.internal.CopyResumption;
 import io.muster.testing.SimNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ final class MixedRun {
                 run.load();
                 run.verify();
                 if (Recovery.of(seed) != Recovery.NONE) {
-                    run.recover(Recovery.of(seed));
+                    run.recover(Recovery.of(seed), seed % 8 == 2);
                     run.verify();
                 }
                 run.expire();
@@ -138,7 +139,10 @@ final class MixedRun {
     }
 
     /** Replaces the cluster, starts its nodes in random order, and runs more load with one fault. */
-    private void recover(Recovery recovery) throws IOException {
+    private void recover(Recovery recovery, boolean asCopy) throws IOException {
+        if (asCopy) {
+            cluster.rename();
+        }
         tally.count("recovery: " + recovery);
         List<String> nodes = new ArrayList<>(cluster.members());
         Collections.shuffle(nodes, random);
@@ -149,6 +153,7 @@ final class MixedRun {
         }
         faults.note(recovery + ", the nodes start in the order " + nodes);
         clients.abandon();
+        int effects = effects();
         Instant time = cluster.on(nodes.getFirst()).node().host().clock().instant();
         workloads.forEach(workload -> workload.recovered(recovery, time));
         for (String node : nodes) {
@@ -156,6 +161,9 @@ final class MixedRun {
             sim.runFor(Duration.ofMillis(random.nextLong(400)));
         }
         cluster.clients().forEach(sim::restart);
+        if (asCopy) {
+            resumeCopy(nodes, effects);
+        }
         faults.planOneMore();
         for (int requests = 0; requests < REQUESTS_AFTER_RECOVERY || !faults.over(); requests++) {
             if (requests < REQUESTS_AFTER_RECOVERY) {
@@ -166,6 +174,22 @@ final class MixedRun {
             sim.runFor(TICK);
         }
         awaitReplies();
+    }
+
+    private int effects() {
+        return workloads.stream().mapToInt(Workload::effects).sum();
+    }
+
+    /** Resumes a copy while one member is down, which must learn of it later. The oracles then expect all work. */
+    private void resumeCopy(List<String> nodes, int effectsBefore) {
+        sim.runUntil("the copy to form", TIMEOUT, cluster::ready);
+        workloads.stream().filter(QueueWorkload.class::isInstance).forEach(clients::submit);
+        sim.runFor(Duration.ofSeconds(2));
+        assertEquals(effectsBefore, effects(), "the effects of a paused copy");
+        sim.crash(nodes.getLast());
+        new CopyResumption(sim.node(nodes.getFirst())).resumeAll(Duration.ofSeconds(1));
+        sim.restart(nodes.getLast());
+        tally.count("recovery: copy resumed");
     }
 
     /** The survivor loses one peer first, so it lags only in the groups that this peer leads. */

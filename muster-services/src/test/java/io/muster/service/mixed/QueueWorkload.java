@@ -53,6 +53,7 @@ final class QueueWorkload implements Workload {
         }
 
         void call(Call call) throws InterruptedException, IOException {
+            effects++;
             ActivityContext context = services.workflowRegistry().activityContext();
             Holder holder = new Holder(call, services, terms(services));
             if (accepted.containsKey(call.id())) {
@@ -82,6 +83,7 @@ final class QueueWorkload implements Workload {
     private final List<Duration> skewedAt = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private MixedCluster cluster;
+    private int effects;
 
     QueueWorkload(Tally tally) {
         this.tally = tally;
@@ -91,6 +93,11 @@ final class QueueWorkload implements Workload {
     public List<String> outcomes() {
         return List.of(
                 "queue: all slots in use", "queue: rate reached", "queue: attempt repeated", "queue: job cancelled");
+    }
+
+    @Override
+    public int effects() {
+        return effects;
     }
 
     @Override

@@ -69,4 +69,9 @@ interface Workload {
 
     /** Checks through the API that the state is gone. Every retention has passed. */
     void verifyGone(Services services);
+
+    /** Returns how often work with effects has begun. The count must not rise in a paused copy. */
+    default int effects() {
+        return 0;
+    }
 }
