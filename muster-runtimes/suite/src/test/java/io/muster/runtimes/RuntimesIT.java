@@ -112,6 +112,9 @@ class RuntimesIT {
             default -> {}
         }
         servers.forEach(server -> assertEquals("true", server.call("startedBeforeWork", "-")));
+        if (runtime != Platform.WELD) {
+            data(one, two);
+        }
         servers.get(2).stop();
         saveDelta(two);
         two.kill();
@@ -243,6 +246,23 @@ class RuntimesIT {
         one.call("tag", "a");
         assertEquals("[a, b]", two.call("tag", "b"));
         Await.until("the schedule", TIMEOUT, () -> Integer.parseInt(two.call("ticks", "-")) >= 2);
+    }
+
+    /** A rewind creates a second instance of each bean, and each container does that in its own way. */
+    private static void data(Server one, Server two) {
+        String call = """
+        {"bean": "Stock", "method": "%1$s", "idempotencyKey": "%1$s", "input": ["glue"]}""";
+        one.manage("beans/call", call.formatted("receive"));
+        two.manage("beans/call", call.formatted("receive"));
+        assertEquals("12", one.call("level", "glue"));
+        String index = one.get("/muster/status").field("appliedIndex");
+        one.manage("beans/call", call.formatted("take"));
+        assertEquals("11", one.call("level", "glue"));
+        assertTrue(one.manage("beans/history?bean=Stock&method=take", null).contains("glue"));
+        String past = one.manage("rewind", "{\"bean\": \"Stock\", \"at\": \"" + index + "\"}");
+        assertTrue(past.contains("\"key\":\"glue\",\"value\":12"), past);
+        String present = one.manage("export", "{}");
+        assertTrue(present.contains("\"key\":\"glue\",\"value\":11") && present.contains("{\"end\":"), present);
     }
 
     private static void telemetry(Server one, Server two) {

@@ -8,6 +8,10 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.proxy.FreePort;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +24,8 @@ import java.util.regex.Pattern;
 /** One process of a runtime, which is one node of the cluster. */
 final class Server implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final String TOKEN = "the-token-of-the-runtime-suite-0123456789";
 
     private final Platform runtime;
     private final Path javaHome;
@@ -110,6 +116,9 @@ final class Server implements AutoCloseable {
                         "MP_HEALTH_DEFAULT_READINESS_EMPTY_RESPONSE",
                         "DOWN"));
         builder.environment().put("MUSTER_SCHEDULING_ADOPT", "true");
+        builder.environment().put("MUSTER_MANAGEMENT_ADMIN_TOKEN", TOKEN);
+        builder.environment().put("MUSTER_MANAGEMENT_ALLOW_WRITES", "true");
+        builder.environment().put("MUSTER_HISTORY_RETENTION", "1h");
         if (client) {
             builder.environment().put("MUSTER_ROLE", "client");
         }
@@ -134,6 +143,24 @@ final class Server implements AutoCloseable {
         Answer answer = get("/shop/" + operation + "/" + argument);
         assertEquals(200, answer.code(), () -> operation + " on " + id + ": " + answer);
         return answer.body();
+    }
+
+    /** Sends a request of the management API as an administrator, which must succeed. A null body makes it a GET. */
+    String manage(String route, String json) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + httpPort() + "/muster/" + route))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(TIMEOUT)
+                .header("Authorization", "Bearer " + TOKEN);
+        if (json != null) {
+            request.header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(json));
+        }
+        try (HttpClient sender = HttpClient.newHttpClient()) {
+            HttpResponse<String> answer = sender.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                    .join();
+            assertEquals(200, answer.statusCode(), () -> route + " on " + id + ": " + answer.body());
+            return answer.body();
+        }
     }
 
     /** Returns how often the runtime's scheduler or exporter has reported a name on this node. */
