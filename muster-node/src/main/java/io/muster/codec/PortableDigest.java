@@ -11,6 +11,13 @@ import io.muster.codec.type.Losses;
  * neither does a member that is zero, null or empty.
  */
 public final class PortableDigest {
+    // The powers of the FNV prime, and 256 times their sum, all modulo 2^64.
+    private static final long P1 = 0x100000001b3L;
+    private static final long P2 = 0x366000002e329L;
+    private static final long P3 = 0x8a97b0004e7feabL;
+    private static final long P4 = 0x9ffaac085635bc91L;
+    private static final long OFFSETS = 0xa78e085b20a01800L;
+
     private PortableDigest() {}
 
     /** Returns the hash of a result, which is one tag byte and a value. Other bytes are hashed as they are. */
@@ -48,10 +55,24 @@ public final class PortableDigest {
         } else {
             int from = bytes.length - in.remaining();
             in.skip();
-            for (int i = from, to = bytes.length - in.remaining(); i < to; i++) {
-                sum = (sum + bytes[i] + 256) * 0x100000001b3L;
-            }
+            sum = polynomial(bytes, from, bytes.length - in.remaining());
         }
         return Digests.mix(sum);
+    }
+
+    /**
+     * Takes four bytes in a step, because their products do not wait for each other. The result is that of single
+     * steps.
+     */
+    static long polynomial(byte[] bytes, int from, int to) {
+        long sum = 0;
+        int i = from;
+        for (; i < to - 3; i += 4) {
+            sum = sum * P4 + (bytes[i] * P4 + bytes[i + 1] * P3 + bytes[i + 2] * P2 + bytes[i + 3] * P1 + OFFSETS);
+        }
+        for (; i < to; i++) {
+            sum = (sum + bytes[i] + 256) * P1;
+        }
+        return sum;
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,17 @@ class PortableDigestTest {
         byte[] result = new byte[1 + body.length];
         System.arraycopy(body, 0, result, 1, body.length);
         return PortableDigest.ofResult(result);
+    }
+
+    @Test
+    void bytesAreHashedAsEarlierVersionsHashThem() {
+        byte[] bytes = new byte[100];
+        new SplittableRandom(1).nextBytes(bytes);
+        long expected = 0;
+        for (int to = 3; to < bytes.length; to++) {
+            assertEquals(expected, PortableDigest.polynomial(bytes, 3, to));
+            expected = (expected + bytes[to] + 256) * 0x100000001b3L;
+        }
     }
 
     @Test
