@@ -25,7 +25,7 @@ public final class IdempotencyKeys {
     private static final byte[] NO_RESULT = new byte[0];
 
     private final long weightMax;
-    private KeyPages rows = new KeyPages();
+    private volatile KeyPages rows = new KeyPages();
     private volatile Usage usage = new Usage(0, 0, 0, Long.MAX_VALUE, 0, true);
     private long weight;
     private long evicted;
@@ -57,6 +57,13 @@ public final class IdempotencyKeys {
     /** Returns the size of this table, without waiting. */
     public Usage usage() {
         return usage;
+    }
+
+    /**
+     * Sets the size up to which a busy table is not compressed. One thread calls this once a second; it never waits.
+     */
+    public void allowUncompressed(long bytes) {
+        rows.allow(bytes);
     }
 
     /** Returns the heap bytes of all keys, expired or not. */
@@ -138,7 +145,7 @@ public final class IdempotencyKeys {
         while (rows.size() > key.max() || (!grows && weight > limit && rows.size() > 1)) {
             KeyPages.Row oldest = Objects.requireNonNull(rows.first());
             evicted += oldest.expiresAt() > now ? 1 : 0;
-            remove(oldest.key());
+            subtract(rows.removeFirst());
         }
         publish();
     }
@@ -150,7 +157,10 @@ public final class IdempotencyKeys {
     }
 
     private void remove(String key) {
-        KeyPages.Row row = rows.remove(key);
+        subtract(rows.remove(key));
+    }
+
+    private void subtract(KeyPages.@Nullable Row row) {
         weight -= row == null ? 0 : weight(row);
         checksum -= row == null ? 0 : row.checksum();
     }
@@ -208,7 +218,7 @@ public final class IdempotencyKeys {
             for (KeyPages.Row oldest = rows.first();
                     oldest != null && oldest.expiresAt() <= now;
                     oldest = rows.first()) {
-                remove(oldest.key());
+                subtract(rows.removeFirst());
             }
             publish();
         }
@@ -272,7 +282,7 @@ public final class IdempotencyKeys {
         }
         KeyPages.Row oldest = rows.first();
         for (; oldest != null && oldest.index() < old.first(); oldest = rows.first()) {
-            remove(oldest.key());
+            subtract(rows.removeFirst());
         }
         if (oldest != null && oldest.expiresAt() != old.firstExpiry()) {
             extend(old.firstExpiry() - oldest.expiresAt());

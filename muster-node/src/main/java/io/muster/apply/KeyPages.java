@@ -5,6 +5,7 @@ import io.muster.codec.msgpack.Unpacker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyPages {
 
     private static final int SLOTS_MIN = 16;
+    private static final int ROW_OVERHEAD = 48;
     private static final int PAGE_BITS = 32;
     private static final long PAGE_MASK = (1L << PAGE_BITS) - 1;
 
@@ -57,6 +59,7 @@ final class KeyPages {
 
     private int size;
     private @Nullable Row first;
+    private int firstLength;
 
     int size() {
         return size;
@@ -72,6 +75,11 @@ final class KeyPages {
         return size == 0 ? 0 : pages.bytesAtMost() + (long) Long.BYTES * slots.length;
     }
 
+    /** See {@link PageList#allow}. */
+    void allow(long bytes) {
+        pages.allow(bytes);
+    }
+
     /** Returns whether {@link #bytesAtMost} is exact. */
     boolean isSettled() {
         return pages.isSettled();
@@ -85,7 +93,9 @@ final class KeyPages {
     @Nullable
     Row first() {
         if (first == null && size > 0) {
-            first = Row.read(new Unpacker(pages.get(pages.first())));
+            Unpacker in = new Unpacker(pages.get(pages.first()));
+            first = Row.read(in);
+            firstLength = (int) in.position();
         }
         return first;
     }
@@ -149,7 +159,7 @@ final class KeyPages {
 
     /** Adds the newest row. Its key must be absent. */
     void add(Row row) {
-        Packer out = new Packer();
+        Packer out = new Packer(ROW_OVERHEAD + row.key.length() + row.stored.result().length);
         row.write(out);
         long number = pages.append(out.toByteArray());
         if (++size > slots.length / 4 * 3) {
@@ -158,13 +168,25 @@ final class KeyPages {
         occupy(tag(row.key) | (number & PAGE_MASK));
     }
 
+    /** Removes the oldest row, which must exist, without decoding it again. */
+    Row removeFirst() {
+        Row row = Objects.requireNonNull(first());
+        long value = tag(row.key) | (pages.first() & PAGE_MASK);
+        int slot = home(value);
+        while (slots[slot] != value) {
+            slot = next(slot);
+        }
+        return remove(new Place(row, slot, pages.get(pages.first()), 0, firstLength));
+    }
+
     /** Removes a key, and returns its row if it had one. */
     @Nullable
     Row remove(String key) {
         Place place = locate(key);
-        if (place == null) {
-            return null;
-        }
+        return place == null ? null : remove(place);
+    }
+
+    private Row remove(Place place) {
         byte[] page = place.page;
         byte[] rest = Arrays.copyOf(page, page.length - (place.to - place.from));
         System.arraycopy(page, place.to, rest, place.from, page.length - place.to);

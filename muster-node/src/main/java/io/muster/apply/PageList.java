@@ -4,16 +4,18 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sequence of numbered byte arrays (pages) that grows at its end. While the list is large, it compresses each page
- * that no longer grows. The content of a page never changes, so a snapshot can share it. This class is not
- * thread-safe.
+ * A sequence of numbered byte arrays (pages) that grows at its end. While the list is large, it compresses the pages
+ * that no longer grow, the newest first, because they stay longest. The content of a page never changes, so a snapshot
+ * can share it. This class is not thread-safe.
  *
  * <p>Another thread compresses the pages. The list never waits for that thread: if it needs the size of a page that is
  * not compressed yet, it compresses the page itself. No result therefore depends on timing.
@@ -23,6 +25,12 @@ final class PageList {
 
     /** The size up to which pages stay uncompressed, because compression costs a few microseconds per row. */
     private static final long PLAIN_BYTES_MAX = 4 << 20;
+
+    /** The pages between two calls of {@link #allow} from which compression takes a noticeable part of a core. */
+    private static final int BUSY_PAGES = 64;
+
+    /** The calls of {@link #allow} for which a list counts as busy, so that a short lull changes nothing. */
+    private static final int BUSY_CALLS = 60;
 
     /** The heap of a page's record, array header and slot. */
     private static final int PAGE_OVERHEAD = 52;
@@ -38,7 +46,14 @@ final class PageList {
     /** The pages that are to be compressed, and that {@code bytes} still counts at their full length. */
     private final SequencedSet<Page> pending = new LinkedHashSet<>();
 
-    private long pendingBytes;
+    /** The numbers of the full pages that were left uncompressed, the newest last. */
+    private final SequencedSet<Long> plain = new LinkedHashSet<>();
+
+    private volatile long plainBytesMax = PLAIN_BYTES_MAX;
+    private final AtomicInteger newPages = new AtomicInteger();
+    private int busyCalls;
+
+    private long contentBytes;
     private int unassigned;
     private volatile boolean compressing;
 
@@ -57,7 +72,16 @@ final class PageList {
         this.background = background;
     }
 
-    /** Returns the heap that the pages take once they are compressed. */
+    /**
+     * Lets a busy list grow to a size without compression. Any other list is compressed early, so that the forecast of
+     * its budget sees the final size of a row. One other thread may call this, once a second.
+     */
+    void allow(long size) {
+        busyCalls = newPages.getAndSet(0) >= BUSY_PAGES ? BUSY_CALLS : Math.max(0, busyCalls - 1);
+        plainBytesMax = Math.max(PLAIN_BYTES_MAX, busyCalls > 0 ? size : 0);
+    }
+
+    /** Returns the heap that the pages take once the pending ones are compressed. */
     long bytes() {
         settle(0);
         return bytes;
@@ -109,6 +133,7 @@ final class PageList {
             return end() - 1;
         }
         pages.add(null);
+        newPages.incrementAndGet();
         set(end() - 1, row);
         if (last != null) {
             set(end() - 2, last);
@@ -118,8 +143,7 @@ final class PageList {
 
     /** Replaces the content of a page. An empty page at either end is dropped. */
     void set(long number, byte[] content) {
-        // Never compress the last page, which grows, or the first, which shrinks with each expired key.
-        boolean packs = number > first() && number < end() - 1 && isLarge();
+
         Page page = content.length == 0 ? null : new Page(content);
         Page old = pages.set((int) (number - base), page);
         if (old != null) {
@@ -128,14 +152,14 @@ final class PageList {
                 oldestContent = EMPTY;
             }
             boolean wasPending = !pending.isEmpty() && pending.remove(old);
-            pendingBytes -= wasPending ? old.length() : 0;
+            contentBytes -= old.length();
             bytes -= PAGE_OVERHEAD + (wasPending ? old.length() : old.storedLength());
         }
         if (page != null) {
             bytes += PAGE_OVERHEAD + page.length();
-            if (packs) {
-                compressLater(page);
-            }
+            contentBytes += page.length();
+        } else {
+            plain.remove(number);
         }
         while (head < pages.size() && pages.getLast() == null) {
             pages.removeLast();
@@ -148,15 +172,30 @@ final class PageList {
             base += head;
             head = 0;
         }
+        if (page != null && isInner(number)) {
+            plain.add(number);
+            compressExcess();
+        }
     }
 
-    private boolean isLarge() {
-        return bytes - pendingBytes > PLAIN_BYTES_MAX || bytes() > PLAIN_BYTES_MAX;
+    /** Excludes the last page, which grows, and the first, which shrinks with each expired key. */
+    private boolean isInner(long number) {
+        return number > first() && number < end() - 1;
+    }
+
+    /** Takes two pages for each new one, so that a growing list is soon compressed as a whole. */
+    private void compressExcess() {
+        for (int i = 0; i < 2 && !plain.isEmpty() && contentBytes > plainBytesMax; i++) {
+            long number = plain.removeLast();
+            if (isInner(number)) {
+                compressLater(Objects.requireNonNull(pages.get((int) (number - base))));
+            }
+        }
     }
 
     private void compressLater(Page page) {
         pending.add(page);
-        pendingBytes += page.length();
+
         settle(PENDING_MAX);
         unassigned = Math.min(unassigned + 1, pending.size());
         if (unassigned >= BATCH && !compressing) {
@@ -187,7 +226,7 @@ final class PageList {
             Page page = pending.getFirst();
             page.compress(deflater);
             pending.removeFirst();
-            pendingBytes -= page.length();
+
             bytes -= page.length() - page.storedLength();
         }
     }

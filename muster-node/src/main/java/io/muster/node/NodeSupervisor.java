@@ -209,6 +209,9 @@ final class NodeSupervisor implements NodeLoop.Supervisor, FailureDetector.Liste
         if (reconciler != null) {
             reconciler.tick(now);
         }
+        if (parts != null) {
+            parts.counters().keyBudget().tick(now);
+        }
         ticks += parts == null || unchecked.hasNext() ? 0 : elapsed;
         if (parts != null && (unchecked.hasNext() || ticks % CHECK_TICKS < elapsed)) {
             if (!unchecked.hasNext()) {

@@ -2,6 +2,7 @@ package io.muster.apply;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.codec.msgpack.Packer;
@@ -53,7 +54,8 @@ class KeyPagesTest {
         for (KeyPages.Row row : model.values()) {
             row.write(expected);
             assertEquals(indexOf(row), indexOf(pages.first()));
-            pages.remove(row.key());
+            assertEquals(row.key(), pages.removeFirst().key());
+            assertNull(pages.find(row.key()));
         }
 
         assertEquals(text(List.of(expected.toByteArray())), text(frozen));

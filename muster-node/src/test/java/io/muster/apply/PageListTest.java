@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.muster.node.env.KeyBudget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,6 +73,32 @@ class PageListTest {
         tasks.getFirst().run();
         assertNotSame(plain, list.get(list.end() - 2));
         assertArrayEquals(plain, list.get(list.end() - 2));
+    }
+
+    /** Returns the size of a table with a budget of 32 MiB. Each key fills a page, which compresses to a half. */
+    private static long sizeAfter(int count, int perSecond) {
+        IdempotencyKeys keys = new IdempotencyKeys(ApplyLimits.DEFAULT);
+        KeyBudget budget = new KeyBudget(32 << 20, 0);
+        budget.cover(() -> List.of(keys));
+        byte[] noise = new byte[900];
+        new SplittableRandom(3).nextBytes(noise);
+        for (int i = 1; i <= count; i++) {
+            Stored stored = new Stored(Applied.Kind.RESULT, i, Arrays.copyOf(noise, 2000));
+            keys.keep(new Envelope.Key("k" + i, 10_000, count), new byte[16], stored, 0, true);
+            budget.tick(i * 1_000_000_000L / perSecond);
+        }
+        return keys.bytes();
+    }
+
+    @Test
+    void onlyABusyTableStaysUncompressedWhileTheBudgetHasRoom() {
+        assertTrue(sizeAfter(3500, 500) > 3500 * 2000);
+        assertTrue(sizeAfter(3500, 10) < 3500 * 1400);
+    }
+
+    @Test
+    void aBusyTableHoldsAsManyKeysAsAQuietOne() {
+        assertEquals(sizeAfter(12_000, 10), sizeAfter(12_000, 500));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.muster.node.env;
 import io.muster.apply.IdempotencyKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -32,6 +33,7 @@ public final class KeyBudget {
     private long reserve;
     private long forecastAt;
     private long roomAt;
+    private long sharedAt;
 
     /**
      * Creates a budget.
@@ -53,6 +55,21 @@ public final class KeyBudget {
     /** Sets the supplier of the idempotency key tables of all groups on this node. */
     public void cover(Supplier<List<IdempotencyKeys>> all) {
         tables = all;
+    }
+
+    /**
+     * Divides a quarter of the budget among the tables by their sizes. Within its part, a busy table spends no time on
+     * compression. Only the event loop calls this.
+     */
+    public void tick(long nanos) {
+        if (Math.abs(nanos - sharedAt) >= TimeUnit.SECONDS.toNanos(1)) {
+            sharedAt = nanos;
+            List<IdempotencyKeys> all = tables.get();
+            long total = all.stream().mapToLong(table -> table.usage().bytes()).sum();
+            double factor = maxBytes() / 4.0 / Math.max(1, total);
+            all.forEach(table ->
+                    table.allowUncompressed((long) (factor * table.usage().bytes())));
+        }
     }
 
     public long maxBytes() {
