@@ -8,6 +8,7 @@ import io.muster.node.remote.ClientGroup;
 import io.muster.node.remote.RemoteGroup;
 import io.muster.node.remote.ReplicaReads;
 import io.muster.node.remote.StandbyReads;
+import io.muster.node.turns.BoundedReads;
 import io.muster.node.turns.TurnAgent;
 import io.muster.node.turns.TurnReads;
 import java.util.Map;
@@ -41,7 +42,9 @@ final class ReadRouting {
             readable.put(remote.id(), local);
             turns.put(remote.id(), agent);
             StandbyReads onStandby = standby == null ? null : new StandbyReads(standby, node::hasEnded);
-            local.handle().reads().routeWith(new TurnReads(local.state(), agent, others, onStandby));
+            BoundedReads bounded = new BoundedReads(
+                    others, agent::readers, node.ports().config().limits().queue());
+            local.handle().reads().routeWith(new TurnReads(local.state(), bounded, others, onStandby));
         });
         if (!readable.isEmpty()) {
             serve(node, releases, new ReplicaReads(node.host(), node.ports().config(), readable, node.loop()), turns);

@@ -10,11 +10,13 @@ import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.apply.TypedStateMachine;
+import io.muster.codec.StateFindings;
 import io.muster.node.env.NodeLogger;
 import io.muster.read.ReadOptions;
+import io.muster.spi.SnapshotIn;
+import io.muster.spi.SnapshotOut;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,19 +45,27 @@ class SimulatedTurnTest {
 
     record Open(int count) {}
 
-    static final class Account {
-        int balance;
-    }
-
+    /** Counts as too large to copy from {@code LARGE} accounts on. */
     static final class Bank implements StateMachine<Open, Integer> {
-        private final List<Account> accounts = new ArrayList<>();
+        private int accounts;
 
         @Override
         public Integer apply(Open command, ApplyContext context) {
-            for (int i = 0; i < command.count; i++) {
-                accounts.add(new Account());
+            accounts += command.count;
+            return accounts;
+        }
+
+        @Override
+        public void save(SnapshotOut out) {
+            if (accounts >= LARGE) {
+                StateFindings.addLarge("Bank.accounts");
             }
-            return accounts.size();
+            out.value("accounts", Integer.class, accounts);
+        }
+
+        @Override
+        public void load(SnapshotIn in) {
+            accounts = in.value("accounts", Integer.class);
         }
     }
 
@@ -146,7 +156,7 @@ class SimulatedTurnTest {
                 assertEquals(++total, (int) sim.await(client.<Integer>writeAsync(new Open(1), timeout)));
                 assertEquals(total, (int) sim.await(client.readAsync(
                         ReadOptions.of(Consistency.LINEARIZABLE, timeout),
-                        () -> Objects.requireNonNull(banks.get("n4")).accounts.size())));
+                        () -> Objects.requireNonNull(banks.get("n4")).accounts)));
                 sim.runFor(Duration.ofMillis(100));
             }
             assertNotEquals(term, term(sim));

@@ -13,6 +13,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Restore;
 import io.muster.cdi.Snapshot;
 import io.muster.cdi.Write;
+import io.muster.codec.StateFindings;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import jakarta.enterprise.context.Dependent;
@@ -27,6 +28,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real nodes whose snapshots last until the test ends them. A call that waited for one would time out. */
 @Tag("deep")
 class SnapshotTurnTest {
-    private static final int LARGE = 60_000;
+    private static final int LARGE = 60;
     private static final BlockingQueue<Saving> SAVING = new LinkedBlockingQueue<>();
     private static final ThreadLocal<String> TENANT = ThreadLocal.withInitial(() -> "default");
     private static final Supplier<String> TENANT_SUPPLIER = TENANT::get;
@@ -146,7 +150,11 @@ class SnapshotTurnTest {
             boolean scheduled = StackWalker.getInstance()
                     .walk(frames ->
                             frames.anyMatch(frame -> frame.getClassName().endsWith("SnapshotScheduler")));
-            if (holds && scheduled && all.size() >= LARGE) {
+            if (scheduled && all.size() >= LARGE && !StateFindings.addLarge("Accounts.all") && holds) {
+                // A brief snapshot would end the turns.
+                new CompletableFuture<Boolean>()
+                        .completeOnTimeout(true, 150, TimeUnit.MILLISECONDS)
+                        .join();
                 Saving saving = new Saving(Integer.parseInt(node.substring(1)), new CompletableFuture<>());
                 SAVING.add(saving);
                 saving.end.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
@@ -221,6 +229,35 @@ class SnapshotTurnTest {
     @Test
     void everyNodeServesCallsWhileTheReplicasTakeTurns() throws InterruptedException {
         takeTurns(3, true);
+    }
+
+    @Test
+    void aFloodOfReadsDuringATurnGetsNoCallRefused() throws Exception {
+        try (BeanCluster cluster = new BeanCluster(directory, 3);
+                ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                cluster.properties.put("muster.release", "off");
+                cluster.properties.put("muster.limits.queue", "64");
+                cluster.properties.put("muster.limits.when-full", "refuse");
+                start(cluster, 20);
+                deposit(cluster, 1, 20);
+                Saving saving = nextSnapshot();
+                deposit(cluster, saving.node, 1);
+                Accounts accounts = cluster.on(saving.node, Accounts.class);
+                List<Future<?>> reads = new ArrayList<>();
+                for (int i = 0; i < 300; i++) {
+                    reads.add(callers.submit(accounts::patientBalance));
+                    reads.add(callers.submit(accounts::tenant));
+                }
+                callEveryNode(cluster, 3, saving);
+                endSnapshots();
+                for (Future<?> read : reads) {
+                    read.get(1, TimeUnit.MINUTES);
+                }
+            } finally {
+                endSnapshots();
+            }
+        }
     }
 
     @Test

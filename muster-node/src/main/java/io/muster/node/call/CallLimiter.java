@@ -169,6 +169,10 @@ public final class CallLimiter {
         }
     }
 
+    public boolean isHalfFull() {
+        return calls.get() >= callsMax / 2;
+    }
+
     public int calls() {
         return Math.toIntExact(calls.get());
     }

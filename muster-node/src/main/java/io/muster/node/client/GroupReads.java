@@ -387,7 +387,8 @@ public final class GroupReads {
         return LockedSection.start(environment, () -> {
             CompletableFuture<T> result = new CompletableFuture<>();
             ReadRouter remote = router;
-            if (remote != null && remote.isAlwaysRemote()) {
+            // Reads that wait for the end of a turn must leave space for other calls.
+            if (remote != null && (remote.isAlwaysRemote() || (admission.isHalfFull() && remote.isRemote()))) {
                 remote.async(() -> read(options, seen, query), result);
             } else {
                 start(reading, result);

@@ -43,6 +43,9 @@ final class CheckpointHistory {
 
     private static final int EXPENSIVE_RATIO = 600;
 
+    /** The routine pause as a multiple of the time for which a digest holds calls. It spares their 99th percentile. */
+    private static final int HOLD_RATIO = 200;
+
     /** How much later than usual a checkpoint may be before a round replaces it. */
     private static final long LATE_NANOS = 3_000_000_000L;
 
@@ -81,7 +84,10 @@ final class CheckpointHistory {
     private long restartedAt;
     private long inspectedIndex;
     private long nextInspection;
-    private final DigestCost cost = new DigestCost(this::bytes);
+    private final PauseEstimate hold = PauseEstimate.ofDigests(this::bytes);
+    // The elapsed time of the last digest on any thread, and that time without a single outlier.
+    private long lastNanos;
+    private long usualNanos;
     private long sizedIndex = -1;
     private boolean hashedLater;
     private int sharers = 1;
@@ -92,8 +98,7 @@ final class CheckpointHistory {
     private @Nullable Pending pending;
 
     /** A checkpoint whose digest another thread computes. The digest is null if that has failed. */
-    private record Pending(
-            Own own, long began, long held, CompletableFuture<@Nullable Long> digest, AtomicLong endedAt) {}
+    private record Pending(Own own, long began, CompletableFuture<@Nullable Long> digest, AtomicLong endedAt) {}
 
     CheckpointHistory(DivergenceContext context, ComparedState state) {
         this.context = context;
@@ -181,25 +186,29 @@ final class CheckpointHistory {
 
     /** Returns what a digest of the current state would cost. */
     ComparisonRounds.Size size() {
-        if (sizedIndex != state.lastIndex()) {
-            sizedIndex = state.lastIndex();
-            cost.resize();
-            hashedLater = Boolean.TRUE.equals(attempt(Inspectable.of(state.handler())::isHashedLater));
-        }
-        if (cost.isLarge()) {
-            return cost.fitsIdleTime() ? ComparisonRounds.Size.MEDIUM : ComparisonRounds.Size.LARGE;
+        resize();
+        if (hold.isLong()) {
+            return ComparisonRounds.Size.LARGE;
         }
         return hashedLater ? ComparisonRounds.Size.BACKGROUND : ComparisonRounds.Size.SMALL;
     }
 
+    private void resize() {
+        if (sizedIndex != state.lastIndex()) {
+            sizedIndex = state.lastIndex();
+            hold.resize();
+            hashedLater = Boolean.TRUE.equals(attempt(Inspectable.of(state.handler())::isHashedLater));
+        }
+    }
+
     long costNanos() {
-        return Math.max(cost.nanos(), cost.holdNanos());
+        return Math.max(usualNanos, hold.nanos());
     }
 
     /** Returns by how many nanoseconds the digest of a changed state is late, or 0. */
     long overdueNanos() {
-        long usual = cost.isLarge()
-                ? Math.max(TURN_PAUSE_NANOS, cost.nanos() * EXPENSIVE_RATIO * sharers)
+        long usual = hold.isLong()
+                ? Math.max(TURN_PAUSE_NANOS, usualNanos * EXPENSIVE_RATIO * sharers)
                 : LATE_NANOS + 2 * pauseNanos();
         boolean settles = hashedLater && context.now() - restartedAt < SETTLING_NANOS;
         return undigested && pending == null && !settles ? Math.max(0, context.now() - undigestedSince - usual) : 0;
@@ -264,7 +273,7 @@ final class CheckpointHistory {
             return null;
         }
         pending = null;
-        onDigested(ended.began, ended.held, ended.endedAt.get());
+        onDigested(ended.began, ended.endedAt.get());
         return keep(withDigest(ended.own, ended.digest.resultNow()));
     }
 
@@ -281,9 +290,11 @@ final class CheckpointHistory {
         if (!handler.isHashedLater()) {
             return false;
         }
+        LongSupplier held = context.stopwatch().get();
         LongSupplier frozen = urgent || began - restartedAt >= SETTLING_NANOS ? attempt(handler::freezeDigest) : null;
         if (frozen != null) {
-            Pending begun = new Pending(own, began, context.now() - began, new CompletableFuture<>(), new AtomicLong());
+            onHeld(held.getAsLong());
+            Pending begun = new Pending(own, began, new CompletableFuture<>(), new AtomicLong());
             pending = begun;
             undigested = false;
             context.background().execute(() -> {
@@ -307,7 +318,7 @@ final class CheckpointHistory {
 
     /** Returns how long the last digest took. */
     long lastCostNanos() {
-        return Math.max(cost.lastNanos(), cost.holdNanos());
+        return Math.max(lastNanos, hold.nanos());
     }
 
     @Nullable
@@ -321,11 +332,12 @@ final class CheckpointHistory {
     }
 
     private long pauseNanos() {
-        return cost.nanos() * (isSparing() ? EXPENSIVE_RATIO : COST_RATIO) * sharers;
+        long forCallers = suspicious || requested ? 0 : Math.min(usualNanos, hold.nanos()) * HOLD_RATIO;
+        return Math.max(forCallers, usualNanos * (isSparing() ? EXPENSIVE_RATIO : COST_RATIO) * sharers);
     }
 
     private boolean isSparing() {
-        return cost.nanos() > EXPENSIVE_NANOS && !suspicious && !requested;
+        return usualNanos > EXPENSIVE_NANOS && !suspicious && !requested;
     }
 
     /** Estimates the bytes that a digest must hash on the applier, while calls wait. */
@@ -391,6 +403,7 @@ final class CheckpointHistory {
      */
     @Nullable
     Long digest() {
+        LongSupplier held = context.stopwatch().get();
         long began = context.now();
         Long digest = attempt(() -> {
             try (StateFindings findings = StateFindings.ofInspection()) {
@@ -402,7 +415,8 @@ final class CheckpointHistory {
             }
         });
         undigested = false;
-        onDigested(began, context.now() - began, context.now());
+        onHeld(held.getAsLong());
+        onDigested(began, context.now());
         return digest;
     }
 
@@ -418,9 +432,16 @@ final class CheckpointHistory {
         }
     }
 
-    private void onDigested(long began, long held, long ended) {
+    private void onHeld(long nanos) {
+        resize();
+        hold.record(nanos);
+    }
+
+    private void onDigested(long began, long ended) {
         requested = false;
         digestedAt = ended;
-        cost.record(held, ended - began);
+        long nanos = ended - began;
+        usualNanos = nanos > SECOND_NANOS ? nanos : Math.min(nanos, lastNanos);
+        lastNanos = nanos;
     }
 }

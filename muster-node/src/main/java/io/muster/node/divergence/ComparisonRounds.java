@@ -45,12 +45,11 @@ public final class ComparisonRounds {
         SMALL,
         /** Another thread hashes the state. */
         BACKGROUND,
-        /** Large, but hashed so soon that an idle or irreplaceable leader does it. */
-        MEDIUM,
+        /** The applier pauses for so long that other replicas should serve the callers. */
         LARGE;
 
         boolean takesTurns() {
-            return this == MEDIUM || this == LARGE;
+            return this == LARGE;
         }
     }
 
@@ -173,7 +172,7 @@ public final class ComparisonRounds {
      */
     synchronized boolean onMarker(boolean leads, boolean outvoted) {
         noticed = false;
-        skipped = leads && facts.size.takesTurns() && !(irreplaceable && (urgent || facts.size == Size.MEDIUM));
+        skipped = leads && facts.size.takesTurns() && !(irreplaceable && urgent);
         skipped &= !(outvoted && skippedOutvoted);
         skippedOutvoted = skipped && outvoted;
         return !skipped;
@@ -252,7 +251,7 @@ public final class ComparisonRounds {
         long patient = irreplaceable && rounds > 1 ? pause + 50 * facts.cost : pause;
         boolean presses = (demanded > cleared && quiet >= pause)
                 || (suspects && quiet >= Math.max(patient, pause << Math.clamp(rounds - (long) PROMPT_ROUNDS, 0, 9)));
-        boolean possible = !facts.size.takesTurns() || (irreplaceable ? facts.size == Size.MEDIUM : !leads);
+        boolean possible = !facts.size.takesTurns() || (!irreplaceable && !leads);
         if (presses || (facts.overdue > 0 && possible && quiet >= 2 * pause)) {
             announced = true;
             onNotice(presses, now);

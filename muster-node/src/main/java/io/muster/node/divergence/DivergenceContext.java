@@ -7,6 +7,7 @@ import io.muster.raft.Payload;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param group name of the group
  * @param sender sends a message to a peer; the message may be lost
  * @param nanoTime the monotonic clock
+ * @param stopwatch starts to time the current thread's work
  * @param leader returns the key of the leader, or 0 if none is known
  * @param discarded null unless the group is an application's and its build is known
  * @param background runs the digest of a large state
@@ -26,6 +28,7 @@ public record DivergenceContext(
         EventHub events,
         NodeMetrics metrics,
         LongSupplier nanoTime,
+        Supplier<LongSupplier> stopwatch,
         LongSupplier leader,
         ReplicaBuilds builds,
         @Nullable DiscardedValues discarded,

@@ -26,6 +26,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +47,11 @@ public interface NodeEnvironment {
         @Override
         public boolean hasSystemThreads() {
             return true;
+        }
+
+        @Override
+        public LongSupplier stopwatch() {
+            return Stopwatch.start();
         }
     };
 
@@ -85,6 +91,12 @@ public interface NodeEnvironment {
     /** Returns monotonic time, like {@link System#nanoTime()}. */
     default long nanoTime() {
         return System.nanoTime();
+    }
+
+    /** Starts to time the current thread's work. The result gives the nanoseconds that an idle machine would need. */
+    default LongSupplier stopwatch() {
+        long began = nanoTime();
+        return () -> nanoTime() - began;
     }
 
     /**

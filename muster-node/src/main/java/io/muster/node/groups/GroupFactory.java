@@ -193,6 +193,7 @@ public record GroupFactory(
                 events,
                 node.metrics(),
                 environment::nanoTime,
+                environment::stopwatch,
                 () -> {
                     GroupDriver made = driver.get();
                     return made == null ? 0 : made.snapshot().status().leader();

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public sealed class GroupStateMachine implements ComparedState permits WitnessState, ReleasedState {
 
     private final StateLock lock = new StateLock();
-    private final SnapshotTurn turn = new SnapshotTurn();
+    private final SnapshotTurn turn = new SnapshotTurn(() -> MutableBytes.of(handler()));
     private final PeerStandings peers = new PeerStandings(this::isOnStandby);
     private final String group;
     private final CommandHandler handler;

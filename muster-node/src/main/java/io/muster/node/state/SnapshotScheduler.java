@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Decides when to take a snapshot of each group, and starts it.
  *
  * <p>The snapshot thread writes a state that can be frozen while commands continue. The applier writes any other state
- * between two commands; a large one first waits for its {@link SnapshotTurn}.
+ * between two commands; if that takes long, it first waits for its {@link SnapshotTurn}.
  *
  * <p>A snapshot is due after a number of entries, a number of bytes, a multiple of the last snapshot's size, or an
  * interval. It is also due when all groups together have written much, because an idle group would otherwise pin the
@@ -394,6 +394,7 @@ public final class SnapshotScheduler {
             if (brief) {
                 findings.giveUpIfLarge();
             }
+            LongSupplier held = due.state.notices().environment().stopwatch();
             take(group, due, now, () -> brief && findings.largeField() != null);
             metrics.paused(applyProgress.recordProgress() - began);
             String field = findings.largeField();
@@ -404,7 +405,7 @@ public final class SnapshotScheduler {
                 return false;
             }
             if (field != null) {
-                turn.onPaused(due.state.group(), field);
+                turn.onPaused(due.state.group(), field, held.getAsLong());
             }
             if (detector != null) {
                 detector.snapshots().onCapture(findings);

@@ -1,10 +1,12 @@
 package io.muster.node.state;
 
 import io.muster.codes.NodeCodes;
+import io.muster.node.divergence.PauseEstimate;
 import io.muster.node.env.NodeLogger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +25,18 @@ public final class SnapshotTurn {
     }
 
     private final AtomicReference<Step> step = new AtomicReference<>(Step.IDLE);
+    private final PauseEstimate pause;
     private @Nullable Runnable coordinator;
     private volatile boolean away;
     private volatile boolean hashing;
     // Whether the last capture found the state too large to copy. Only the applier uses this field and the next.
     private boolean large;
     private boolean warned;
+
+    /** Creates the turn of a state. {@code size} estimates the bytes of its mutable values. */
+    SnapshotTurn(LongSupplier size) {
+        pause = PauseEstimate.ofLargeSnapshots(size);
+    }
 
     /**
      * Makes large snapshots wait for a turn. Must be called before the first entry is applied.
@@ -39,14 +47,19 @@ public final class SnapshotTurn {
         coordinator = onRequest;
     }
 
-    /** Returns whether the applier may now stop for a snapshot of any size. */
+    /** Returns whether the applier may now stop for a snapshot, even if the state is too large to copy. */
     boolean mayPause() {
-        return coordinator == null || isGranted();
+        return coordinator == null || isGranted() || !isLong();
     }
 
-    /** Returns whether a snapshot must wait, because the last capture was large. If so, requests a turn. */
+    private boolean isLong() {
+        pause.resize();
+        return pause.isLong();
+    }
+
+    /** Returns whether a snapshot must wait, because its pause would be long. If so, requests a turn. */
     boolean mustWait() {
-        if (coordinator == null || !large || isGranted()) {
+        if (coordinator == null || !large || isGranted() || (step.get() == Step.IDLE && !isLong())) {
             return false;
         }
         if (step.compareAndSet(Step.IDLE, Step.REQUESTED)) {
@@ -60,9 +73,14 @@ public final class SnapshotTurn {
         large = tooLarge;
     }
 
-    /** Warns once if callers have waited for a large snapshot. */
-    void onPaused(String group, String field) {
-        if (!away && !warned && !group.startsWith("muster-")) {
+    /** Records the pause for a state that was too large to copy. Warns once if callers have waited long. */
+    void onPaused(String group, String field, long nanos) {
+        pause.resize();
+        // Work takes no time in a simulation, so the estimate stays in force there.
+        if (nanos > 0) {
+            pause.record(nanos);
+        }
+        if (pause.isLong() && !away && !warned && !group.startsWith("muster-")) {
             warned = true;
             System.getLogger(NodeLogger.NAME)
                     .log(

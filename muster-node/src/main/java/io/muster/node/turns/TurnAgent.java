@@ -56,7 +56,7 @@ public final class TurnAgent {
     }
 
     /** Returns the ids of the replicas that can run this node's reads during its turn, the leader first. */
-    List<String> readers() {
+    public List<String> readers() {
         return readers.isEmpty() && turn.isHashing()
                 ? access.names(access.peers(ReplicaStanding::serves)).stream()
                         .limit(1)

@@ -6,7 +6,6 @@ import io.muster.node.remote.StandbyReads;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.node.state.NoLocalStateException;
 import io.muster.read.ReadOptions;
-import io.muster.release.PortableQuery;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -16,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * Sends a replica's reads to another replica during its turn to write a snapshot. A read runs locally if the local
  * state is recent enough for it, if it depends on the caller's thread, or if it cannot be sent. Thread-safe.
  *
- * @param remote sends the reads during a turn
+ * @param bounded runs the reads that need a newer state during a turn
+ * @param remote starts asynchronous reads
  * @param standby serves the reads while this node is on standby; null if the group has no releases
  */
 public record TurnReads(
         GroupStateMachine state,
-        TurnAgent agent,
+        BoundedReads bounded,
         StandbyReads remote,
         @Nullable StandbyReads standby) implements ReadRouter {
     @Override
@@ -45,9 +45,7 @@ public record TurnReads(
             if (standby == null || (state.turn().isAway() && !isStandby())) {
                 boolean recentEnough = options.level() == Consistency.LOCAL
                         || (options.level() == Consistency.SESSION && seen <= state.applied());
-                return !recentEnough && query instanceof PortableQuery<T> portable && !portable.usesCallersThread()
-                        ? remote.readOn(agent::readers, options, seen, portable, onIndex, local)
-                        : local.get();
+                return recentEnough ? local.get() : bounded.read(options, seen, query, onIndex, local);
             }
         } catch (NoLocalStateException e) {
             if (standby == null) {

@@ -1,6 +1,7 @@
 package io.muster.node.divergence;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.muster.ApplyContext;
@@ -35,6 +36,10 @@ class FirstDigestTest implements ComparedState {
                     new EventHub(NodeEnvironment.REAL),
                     new NodeMetrics(),
                     () -> now,
+                    () -> {
+                        long began = now;
+                        return () -> now - began;
+                    },
                     () -> 0,
                     ReplicaBuilds.none(),
                     null,
@@ -60,6 +65,10 @@ class FirstDigestTest implements ComparedState {
         }
     }
 
+    private void grow() {
+        table.images.addAll(Collections.nCopies(250, new byte[1_000_000]));
+    }
+
     /** Records one write a second for five seconds, and returns the number of digests. */
     private int digestsDuringWrites() {
         int digests = 0;
@@ -79,20 +88,25 @@ class FirstDigestTest implements ComparedState {
     void aStateThatHasGrownLargeIsHashedDuringWritesOnlyOnceThatHasProvedCheap() {
         table.apply(1_000, null);
         assertEquals(5, digestsDuringWrites());
-        table.apply(250_000, null);
+        grow();
         assertEquals(0, digestsDuringWrites());
-        for (int i = 0; i < 2; i++) {
-            now += 1_000_000_000L;
-            index++;
-            history.add(1, 1, "apply", index * 1_000, true);
-            assertNotNull(history.takeIdle(false).checkpoint().state());
-        }
+
+        now += 1_000_000_000L;
+        index++;
+        history.add(1, 1, "apply", index * 1_000, true);
+        assertNotNull(history.takeIdle(false).checkpoint().state());
         assertEquals(5, digestsDuringWrites());
     }
 
     @Test
-    void aKnownDifferenceDoesNotMakeAServingReplicaHashALargeState() {
+    void aStateOfModerateSizeIsHashedWithoutATurn() {
         table.apply(250_000, null);
+        assertFalse(history.size().takesTurns());
+    }
+
+    @Test
+    void aKnownDifferenceDoesNotMakeAServingReplicaHashALargeState() {
+        grow();
         history.pace(1, true);
         assertEquals(0, digestsDuringWrites());
     }
@@ -101,7 +115,7 @@ class FirstDigestTest implements ComparedState {
     void aFewLongValuesCountByTheirBytes() {
         table.documents.addAll(Collections.nCopies(30, "x".repeat(100_000)));
         assertEquals(ComparisonRounds.Size.BACKGROUND, history.size());
-        table.images.addAll(Collections.nCopies(30, new byte[1_000_000]));
+        grow();
         assertEquals(0, digestsDuringWrites());
         assertEquals(ComparisonRounds.Size.LARGE, history.size());
     }

@@ -58,6 +58,10 @@ class IdleComparisonTest {
                     new EventHub(NodeEnvironment.REAL),
                     new NodeMetrics(),
                     () -> now,
+                    () -> {
+                        long began = now;
+                        return () -> now - began;
+                    },
                     () -> 0,
                     ReplicaBuilds.none(),
                     null,

@@ -39,6 +39,7 @@ class QuarantineTest {
                 new EventHub(NodeEnvironment.REAL),
                 new NodeMetrics(),
                 clock::get,
+                () -> () -> 0,
                 () -> 0,
                 ReplicaBuilds.none(),
                 null,

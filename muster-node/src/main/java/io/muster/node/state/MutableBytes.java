@@ -1,0 +1,21 @@
+package io.muster.node.state;
+
+import io.muster.inspect.Inspectable;
+import io.muster.spi.CommandHandler;
+
+/** Estimates how much the applier must encode for a snapshot of a state that it cannot copy. */
+final class MutableBytes {
+    private MutableBytes() {}
+
+    /** Returns the bytes of the mutable values that Muster can see. */
+    static long of(CommandHandler handler) {
+        try {
+            return Inspectable.of(handler).stateObjects().stream()
+                    .mapToLong(each -> each.state().bytesHashedAtOnce(each.instance()))
+                    .sum();
+        } catch (RuntimeException | Error e) {
+            // An accessor of the application has failed. The snapshot calls it too, and reports the failure.
+            return 0;
+        }
+    }
+}
