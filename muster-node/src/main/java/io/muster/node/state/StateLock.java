@@ -1,5 +1,6 @@
 package io.muster.node.state;
 
+import io.muster.node.env.NodeEnvironment;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,12 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  */
 final class StateLock {
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
-    private final Queue<Thread> readers = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiting> readers = new ConcurrentLinkedQueue<>();
+
+    private static final class Waiting {
+        final Thread thread = Thread.currentThread();
+        volatile boolean dequeued;
+    }
 
     void lockWrite() {
         lock.writeLock().lock();
@@ -28,8 +34,9 @@ final class StateLock {
 
     void unlockWrite() {
         lock.writeLock().unlock();
-        for (Thread reader = readers.poll(); reader != null; reader = readers.poll()) {
-            LockSupport.unpark(reader);
+        for (Waiting reader = readers.poll(); reader != null; reader = readers.poll()) {
+            reader.dequeued = true;
+            LockSupport.unpark(reader.thread);
         }
     }
 
@@ -49,20 +56,28 @@ final class StateLock {
         if (enter()) {
             return true;
         }
-        Thread self = Thread.currentThread();
         long deadline = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = deadline - System.nanoTime()) {
+            Waiting self = new Waiting();
             readers.add(self);
             try {
                 if (enter()) {
                     return true;
                 }
-                LockSupport.parkNanos(this, left);
+                if (self.thread.isVirtual()) {
+                    // Avoids a timer for each reader that meets a batch of writes.
+                    NodeEnvironment.REAL.park(this, left);
+                } else {
+                    LockSupport.parkNanos(this, left);
+                }
                 if (enter()) {
                     return true;
                 }
             } finally {
-                readers.remove(self);
+                // A search in vain would pass all readers that wait for the next batch.
+                if (!self.dequeued) {
+                    readers.remove(self);
+                }
             }
         }
         return false;

@@ -1,0 +1,33 @@
+package io.muster.node.state;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class StateLockTest {
+    private final StateLock lock = new StateLock();
+
+    private FutureTask<Boolean> waitingReader(long millis) {
+        FutureTask<Boolean> read = new FutureTask<>(() -> lock.lockRead(millis * 1_000_000));
+        Thread thread = Thread.startVirtualThread(read);
+        while (LockSupport.getBlocker(thread) == null && !read.isDone()) {
+            LockSupport.parkNanos(100_000);
+        }
+        return read;
+    }
+
+    @Test
+    @Tag("slow")
+    void aVirtualReaderWaitsUntilItsDeadlineOrTheEndOfTheBatch() throws Exception {
+        lock.lockWrite();
+        FutureTask<Boolean> patient = waitingReader(600_000);
+        assertFalse(waitingReader(900).get(30, TimeUnit.SECONDS));
+        lock.unlockWrite();
+        assertTrue(patient.get(30, TimeUnit.SECONDS));
+    }
+}
