@@ -85,6 +85,11 @@ public final class TypeCodec<T> {
         return type;
     }
 
+    /** Returns the path that begins the message of each failure. */
+    public String where() {
+        return where;
+    }
+
     /** Returns whether the values are deeply immutable. */
     public boolean immutable() {
         return immutable;

@@ -113,6 +113,11 @@ public final class HeapBudget {
         return enforced;
     }
 
+    /** Returns the heap for the copies of states that snapshots and digests are using. */
+    public long copies() {
+        return heap / 10;
+    }
+
     /** Returns the size of a local buffer: {@code max} in a large heap, and at least a quarter of that. */
     public long buffer(long max) {
         return Math.clamp((long) ((double) max * heap / FULL_BUFFERS_HEAP), max / 4, max);

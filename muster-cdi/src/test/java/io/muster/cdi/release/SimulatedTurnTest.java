@@ -17,6 +17,7 @@ import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import io.muster.testing.SimNodes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,36 @@ class SimulatedTurnTest {
             assertEquals(term, term(sim));
             round(sim, LARGE, sim.ids());
             assertEquals(term + 1, term(sim));
+            assertEquals(List.of(), warnings);
+        }
+    }
+
+    static final class Document {
+        String text = "";
+    }
+
+    static final class Library implements StateMachine<Open, Integer> {
+        private final List<Document> documents = new ArrayList<>();
+
+        @Override
+        public Integer apply(Open command, ApplyContext context) {
+            String text = "x".repeat(1_400);
+            for (int i = 0; i < command.count; i++) {
+                documents.add(new Document());
+                documents.getLast().text = text;
+            }
+            return documents.size();
+        }
+    }
+
+    @Test
+    void aLargeStateThatCanBeCopiedNeedsNoTurn() {
+        try (SimNodes sim = SimNodes.builder(1)
+                .nodes(1)
+                .groups(id -> Map.of(GROUP, TypedStateMachine.of(new Library())))
+                .property("muster.snapshot.entries", "" + ENTRIES)
+                .start()) {
+            round(sim, LARGE, sim.ids());
             assertEquals(List.of(), warnings);
         }
     }

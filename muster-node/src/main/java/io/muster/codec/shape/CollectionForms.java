@@ -102,12 +102,8 @@ public final class CollectionForms {
             @Nullable Object initial,
             Class<?> declared,
             Containers.Kind<?> kind) {
-        String form = out.exact() ? other(value, initial, kind) : outsideState(out, value, initial, declared, kind);
-        if (form != null) {
-            out.map(1);
-            out.end();
-            out.string(form);
-        }
+        String form = out.exact() ? tag(value, initial, kind) : outsideState(out, value, initial, declared, kind);
+        writeTag(out, form, false);
     }
 
     /**
@@ -120,11 +116,22 @@ public final class CollectionForms {
             @Nullable Object initial,
             Class<?> declared,
             Containers.Kind<?> kind) {
-        String form = out.exact() ? other(value, initial, kind) : outsideState(out, value, initial, declared, kind);
-        if (form != null) {
-            out.tuple(2);
-            out.string(form);
+        String form = out.exact() ? tag(value, initial, kind) : outsideState(out, value, initial, declared, kind);
+        writeTag(out, form, true);
+    }
+
+    /** Writes the tag of a map or collection, unless it is null. */
+    public static void writeTag(Packer out, @Nullable String form, boolean ofMap) {
+        if (form == null) {
+            return;
         }
+        if (ofMap) {
+            out.tuple(2);
+        } else {
+            out.map(1);
+            out.end();
+        }
+        out.string(form);
     }
 
     /**
@@ -170,7 +177,8 @@ public final class CollectionForms {
                 : null;
     }
 
-    private static @Nullable String other(Object value, @Nullable Object initial, Containers.Kind<?> kind) {
+    /** Returns the tag that a container has in a snapshot, or null if it needs none. */
+    public static @Nullable String tag(Object value, @Nullable Object initial, Containers.Kind<?> kind) {
         Class<?> usual = kind.type();
         Class<?> type = value.getClass();
         Order order = Order.of(value);

@@ -92,7 +92,7 @@ public final class Members {
 
     /** The precomputed MessagePack bytes and hash of a field's name. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Packed(byte[] bytes, long digest) {}
+    public record Packed(byte[] bytes, long digest) {}
 
     /** Creates the members of a class. {@code removed} handles stored members that the class lacks. */
     public Members(String owner, List<Member> members, @Nullable RemovedMembers removed) {
@@ -228,6 +228,11 @@ public final class Members {
                     list[i].shape().fold(list[i].getter().get(target), depth));
         }
         return sum;
+    }
+
+    /** Returns whether a member is left out while it has its default value. */
+    public boolean mayOmit() {
+        return added != 0;
     }
 
     /** Returns a bit for each member that is not encoded. */

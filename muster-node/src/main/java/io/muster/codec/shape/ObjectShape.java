@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a plain class by field name. Decoding calls the no-argument constructor and then sets the fields. */
@@ -84,6 +85,13 @@ public final class ObjectShape implements Shape<Object> {
     public Object make() {
         Object only = singleton();
         return only != null ? only : factory.make();
+    }
+
+    /** Returns a new instance that must not be changed, and passes the containers that it shares to {@code shared}. */
+    public Object sample(Consumer<List<Object>> shared) {
+        Sample model = sample();
+        shared.accept(model.shared());
+        return model.instance();
     }
 
     private Sample sample() {

@@ -90,15 +90,28 @@ public final class ReadBack {
             boolean sorted = SortOrders.isSorted(container);
 
             for (Object key : keys) {
-                if (key != null && (sorted || !RecordShape.hasIdentity(key.getClass()))) {
-                    copy(out, shape, key, copy -> (sorted ? new TreeSet<>() : new HashSet<>()).add(copy));
+                if (key != null) {
+                    key(out, shape, key.getClass(), to -> shape.write(to, key), sorted);
                 }
             }
         }
     }
 
+    /** Checks that the key which {@code encoder} writes can enter a set or map again. */
+    public static void key(Packer out, Shape<Object> shape, Class<?> type, Consumer<Packer> encoder, boolean sorted) {
+        if (sorted || !RecordShape.hasIdentity(type)) {
+            copy(out, shape, type, encoder, copy -> (sorted ? new TreeSet<>() : new HashSet<>()).add(copy));
+        }
+    }
+
     /** Decodes a copy of a value, and passes it to {@code use}. Returns false if the value cannot be copied alone. */
     static boolean copy(Packer out, Shape<Object> shape, Object value, Consumer<Object> use) {
+        return copy(out, shape, value.getClass(), to -> shape.write(to, value), use);
+    }
+
+    /** Does the same for the value that {@code encoder} writes. */
+    public static boolean copy(
+            Packer out, Shape<Object> shape, Class<?> type, Consumer<Packer> encoder, Consumer<Object> use) {
         if (out.addReadBack(0) > EXTRA_BYTES + RATIO * out.position()
                 || (Graphs.isWritten(out) && ShapeWalk.isRecursive(shape))) {
             // A part of a graph may reach all of it. LinkReads and GraphWriter have the rules for those.
@@ -108,7 +121,7 @@ public final class ReadBack {
         alone.beExact();
         alone.extend(new Extensions(null, null, null, new SharedValues(any -> true)));
         try {
-            shape.write(alone, value);
+            encoder.accept(alone);
         } catch (NotEncodableException needsNotes) {
             return false;
         } finally {
@@ -117,7 +130,7 @@ public final class ReadBack {
         Unpacker in = new Unpacker(alone.toByteArray());
         in.beExact();
         in.extend(new Extensions(null, null, null, new SharedValues(any -> true)));
-        return require(value.getClass(), () -> {
+        return require(type, () -> {
             use.accept(shape.read(in));
             return true;
         });

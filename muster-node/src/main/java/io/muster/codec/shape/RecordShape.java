@@ -195,7 +195,7 @@ public final class RecordShape implements Shape<Object> {
     }
 
     /** Returns whether a load runs a constructor that it cannot bypass, and that may reject the stored values. */
-    boolean mayReject() {
+    public boolean mayReject() {
         return isRecord ? RecordCode.checks(type) : restore.needsConstructor();
     }
 

@@ -9,11 +9,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the shapes that a shape consists of. */
-final class ShapeWalk {
+public final class ShapeWalk {
     private ShapeWalk() {}
 
     /** Returns a shape and those of its members, variants and elements, at any depth. */
-    static Set<Shape<?>> all(Shape<?> root) {
+    public static Set<Shape<?>> all(Shape<?> root) {
         Set<Shape<?>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         visit(root, seen);
         return seen;

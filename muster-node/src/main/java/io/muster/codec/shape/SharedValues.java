@@ -5,6 +5,7 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -81,6 +82,18 @@ public final class SharedValues {
         Object value = content.get();
         in.extend(outer);
         return value;
+    }
+
+    /**
+     * Writes a reference to an object that has occurred before. Otherwise begins its definition and returns false. The
+     * packer must share values, and the object must not contain itself.
+     */
+    public static boolean refers(Packer out, Shape<Object> shape, Object value) {
+        SharedValues shared = Objects.requireNonNull(Extensions.of(out).shared());
+        Integer known = shared.written.putIfAbsent(new Visit(shape, value), shared.ids);
+        out.raw(known == null ? DEFINITION : REFERENCE);
+        out.integer(known == null ? shared.ids++ : known);
+        return known != null;
     }
 
     void write(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {

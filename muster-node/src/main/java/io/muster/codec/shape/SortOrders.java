@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Detects sorted collections and maps that decoding would order differently. Outside snapshots the bytes name no
  * comparator, so the declared type decides what the reader creates.
  */
-final class SortOrders {
+public final class SortOrders {
 
     private SortOrders() {}
 
     /** Returns whether a value is a collection or map that sorts its elements. */
-    static boolean isSorted(@Nullable Object value) {
+    public static boolean isSorted(@Nullable Object value) {
         return value instanceof SortedSet<?> || value instanceof SortedMap<?, ?> || isHeap(value);
     }
 
@@ -41,7 +41,7 @@ final class SortOrders {
     }
 
     /** Returns the comparator of a container, or null for the natural order. */
-    static @Nullable Comparator<?> comparator(@Nullable Object container) {
+    public static @Nullable Comparator<?> comparator(@Nullable Object container) {
         Comparator<?> found = container instanceof PriorityBlockingQueue<?> queue
                 ? queue.comparator()
                 : Containers.comparator(container);

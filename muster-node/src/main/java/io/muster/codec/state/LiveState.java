@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +57,7 @@ public final class LiveState {
     private byte @Nullable [] agreed;
 
     /** The number of objects that the last {@code StateSurvey} found. It sizes the table of the next survey. */
-    private int objects;
+    private volatile int objects;
 
     // The stored fields that the last read left out, and the fields for which it found no stored value.
     private final Set<String> lost = new TreeSet<>();
@@ -97,7 +98,7 @@ public final class LiveState {
      * @throws NotEncodableException if a value cannot be encoded
      */
     public void write(Packer out) {
-        write(out, StateFindings.survey(List.of(this), StateSurvey::of));
+        forSnapshot(List.of(this)).write(this, out);
     }
 
     /**
@@ -110,12 +111,15 @@ public final class LiveState {
     }
 
     /**
-     * Surveys the states of one snapshot.
+     * Surveys the states of one snapshot, or copies them so that another thread can do that.
      *
      * @throws NotEncodableException if a value cannot be encoded
      */
     public static Survey forSnapshot(List<LiveState> states) {
-        return StateFindings.survey(states, StateSurvey::of);
+        return StateFindings.survey(states, all -> {
+            Survey copy = StateCopy.of(all);
+            return copy == null ? StateSurvey.of(all) : copy;
+        });
     }
 
     /** Surveys the states that are saved to undo a write. Writing them fails on a subclass of a declared class. */
@@ -127,6 +131,18 @@ public final class LiveState {
         List<NotedWriter> writers = IntStream.range(0, fields.size())
                 .mapToObj(i -> changesOf(i, survey) == null ? survey.writer(this, i) : new NotedWriter(null))
                 .toList();
+        write(out, writers, (to, field) -> {
+            MapChanges changed = changesOf(field, survey);
+            if (changed == null) {
+                write(to, field);
+            } else {
+                changed.writePatch(to);
+            }
+        });
+    }
+
+    /** Writes the fields, whose values {@code values} encodes by index. Any thread may call this. */
+    void write(Packer out, List<NotedWriter> writers, ObjIntConsumer<Packer> values) {
         boolean noted = writers.stream().anyMatch(NotedWriter::hasNotes);
         // depth counts from each field, as it does for arguments and digests
         out.tuple(fields.size() + (noted ? 1 : 0));
@@ -141,13 +157,12 @@ public final class LiveState {
             out.tuple(fields.size());
             for (int i = 0; i < fields.size(); i++) {
                 int field = i;
-                Note.write(out, writers.get(i).measure(trial -> write(trial, field)));
+                Note.write(out, writers.get(i).measure(trial -> values.accept(trial, field)));
             }
         }
         for (int i = 0; i < fields.size(); i++) {
             int field = i;
-            MapChanges changed = changesOf(i, survey);
-            writers.get(i).write(out, changed == null ? to -> write(to, field) : changed::writePatch);
+            writers.get(i).write(out, to -> values.accept(to, field));
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Writes one state field, and finds the positions of its {@link Note}s. The notes precede the field, so a trial run
  * encodes the field up to its last note.
  */
-final class NotedWriter implements Tracker {
+final class NotedWriter implements Tracker, Occurrence.Visitor {
     /** An empty extension, which no decoder takes for a value. */
     private static final byte[] PLACEHOLDER = {(byte) 0xc7, 0, 7};
 
@@ -106,7 +106,28 @@ final class NotedWriter implements Tracker {
 
     @Override
     public void put(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
-        if (needsPositions() && Tracker.isOccurrence(shape, value) && occurrences++ == ordinals.get(next)) {
+        if (needsPositions() && Tracker.isOccurrence(shape, value) && omitsNext(out)) {
+            return;
+        }
+        if (subclasses != null && Subclasses.isSubclass(shape, value)) {
+            subclasses.of(value.getClass()).put(out, value);
+        } else {
+            shape.put(out, value, initial);
+        }
+    }
+
+    @Override
+    public void visit(Packer out, Object head, Occurrence.Content content) {
+        if (needsPositions() && omitsNext(out)) {
+            content.skipContent();
+        } else {
+            content.writeContent(out, this);
+        }
+    }
+
+    /** Counts an occurrence and places its note. Returns whether a placeholder was written instead of the value. */
+    private boolean omitsNext(Packer out) {
+        if (occurrences++ == ordinals.get(next)) {
             Note note = notes.get(next);
             long position = out.position() - start;
             if (measuring) {
@@ -120,14 +141,10 @@ final class NotedWriter implements Tracker {
             }
             if (note.has(Note.OMITTED)) {
                 out.raw(PLACEHOLDER);
-                return;
+                return true;
             }
         }
-        if (subclasses != null && Subclasses.isSubclass(shape, value)) {
-            subclasses.of(value.getClass()).put(out, value);
-        } else {
-            shape.put(out, value, initial);
-        }
+        return false;
     }
 
     private static NotEncodableException unstable() {

@@ -155,19 +155,28 @@ public final class ObjectState {
         return fields.stream().anyMatch(field -> field.isHashedLater(instance));
     }
 
-    /** Estimates the bytes of the fields that {@link #freezeDigest} cannot leave for later. */
+    /** Estimates the pause of {@link #freezeDigest}, as the bytes that could be hashed in that time. */
     public long bytesHashedAtOnce(Object instance) {
         return fields.stream()
                 .mapToLong(field -> field.bytesHashedAtOnce(instance))
                 .sum();
     }
 
-    /** Captures the current state, and returns a supplier of its {@link #digest}, to be called once on any thread. */
+    /**
+     * Captures the current state, and returns a supplier of its {@link #digest}, to be called once on any thread. If a
+     * value cannot be encoded, the hash of its path is the digest, as it is for a state that is hashed at once.
+     */
     public LongSupplier freezeDigest(Object instance) {
         check(instance);
         List<LongSupplier> frozen =
                 fields.stream().map(field -> field.freezeDigest(instance)).toList();
-        return () -> frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(fields.size(), Digests::then);
+        return () -> {
+            try {
+                return frozen.stream().mapToLong(LongSupplier::getAsLong).reduce(fields.size(), Digests::then);
+            } catch (NotEncodableException e) {
+                return e.path().hashCode();
+            }
+        };
     }
 
     /** Returns the codec of each field, keyed by {@code prefix} plus each current or former name of the field. */

@@ -1,5 +1,6 @@
 package io.muster.codec.state;
 
+import io.muster.codec.CopyBudget;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.shape.ArrayShape;
 import io.muster.codec.shape.AtomicShape;
@@ -38,12 +39,20 @@ final class SizeEstimate {
 
     // An object of a cycle counts once.
     private final Set<Object> counted = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final boolean copied;
     private int visits;
 
-    private SizeEstimate() {}
+    private SizeEstimate(boolean copied) {
+        this.copied = copied;
+    }
+
+    /** Estimates the values that a {@link Copier} would put on its tape. */
+    static long copiedValues(Shape<?> shape, @Nullable Object value) {
+        return (long) Math.min(1L << 48, new SizeEstimate(true).bytes(shape, value, 0) / VALUE_BYTES);
+    }
 
     static long of(Shape<?> shape, @Nullable Object value) {
-        return (long) Math.min(1L << 48, new SizeEstimate().bytes(shape, value, 0));
+        return (long) Math.min(1L << 48, new SizeEstimate(false).bytes(shape, value, 0));
     }
 
     private double bytes(Shape<?> shape, @Nullable Object value, int depth) {
@@ -51,9 +60,14 @@ final class SizeEstimate {
         if (++visits > 2 * VISITS || value == null || depth > Packer.DEPTH_MAX) {
             return VALUE_BYTES;
         }
+        if (copied && (shape.isPlain() || ContainerCopier.freezes(shape, value))) {
+            return VALUE_BYTES;
+        }
+        // A copied container also has its size and its form.
+        int own = copied && Shape.isContainer(shape) ? 3 * VALUE_BYTES : VALUE_BYTES;
         int below = depth + 1;
         int size = ValueCount.knownSize(shape, value);
-        return VALUE_BYTES
+        return own
                 + switch (shape) {
                     case RecordShape record -> members(record.members(), value, below);
                     case ObjectShape object -> members(object.members(), value, below);
@@ -73,7 +87,7 @@ final class SizeEstimate {
                     case GraphShape graph -> OPAQUE_BYTES;
                     case ValueCodecShape foreign -> OPAQUE_BYTES;
                     case JsonShape json -> OPAQUE_BYTES;
-                    default -> ValueCount.bytes(value);
+                    default -> (double) ValueCount.bytes(value) * (copied ? VALUE_BYTES / CopyBudget.VALUE_BYTES : 1);
                 };
     }
 
@@ -102,7 +116,7 @@ final class SizeEstimate {
     }
 
     private double members(Members members, Object value, int depth) {
-        if (!(value instanceof Record) && !counted.add(value)) {
+        if (!copied && !(value instanceof Record) && !counted.add(value)) {
             return 0;
         }
         double sum = 0;

@@ -1,11 +1,12 @@
 package io.muster.codec.state;
 
 import io.muster.Sensitive;
+import io.muster.codec.CopyBudget;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Digests;
+import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.shape.CollectionShape;
 import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.MapShape;
 import io.muster.codec.shape.ReadBack;
@@ -32,6 +33,8 @@ public final class StateField {
      */
     private static final int HASHED_LATER_MIN = 1 << 20;
 
+    private static final int HASHED_BYTES_PER_COPIED_VALUE = 4;
+
     private final StoredNames owner;
     private final StoredNames names;
     private final String storedId;
@@ -39,6 +42,7 @@ public final class StateField {
     private final Field field;
     private final MemberAccess.Getter getter;
     private final TypeCodec<Object> codec;
+    private final boolean copyable;
 
     StateField(Field field, TypeCodec<Object> codec) {
         this.owner = StoredNames.of(field.getDeclaringClass());
@@ -48,6 +52,8 @@ public final class StateField {
         this.field = field;
         this.getter = MemberAccess.getter(field);
         this.codec = codec;
+        Shape<?> shape = codec.shape();
+        this.copyable = !shape.isPlain() && !hasPlainElements(shape) && Copier.takes(shape);
     }
 
     /** Returns the simple names of the declaring class and of the field, separated by a dot. */
@@ -172,32 +178,69 @@ public final class StateField {
         return Digests.then(idDigest, codec.digest(value));
     }
 
-    /** Returns whether the value is a map or collection of immutable elements, and so large that it is hashed later. */
+    /** Returns whether the type has mutable parts, which a {@link Copier} takes. */
+    boolean isCopyable() {
+        return copyable;
+    }
+
+    static boolean hasPlainElements(Shape<?> shape) {
+        return Shape.isContainer(shape) && !FieldNotes.hasOccurrences(shape);
+    }
+
+    /** Returns whether the value is so large that it is hashed later, and can be captured for that. */
     boolean isHashedLater(Object instance) {
         Shape<?> shape = codec.shape();
-        boolean plain = shape instanceof MapShape map
-                ? map.key().isPlain() && map.inner().isPlain()
-                : shape instanceof CollectionShape collection
-                        && collection.inner().isPlain();
-        return plain && SizeEstimate.of(shape, getter.get(instance)) >= HASHED_LATER_MIN;
+        Object value = getter.get(instance);
+        CopyBudget.Lease lease = CopyBudget.current();
+        if (copyable && lease != null) {
+            return lease.pays(SizeEstimate.of(shape, value)) && lease.admits(SizeEstimate.copiedValues(shape, value));
+        }
+        return hasPlainElements(shape) && SizeEstimate.of(shape, value) >= HASHED_LATER_MIN;
     }
 
     /** Captures the field's current value, and returns a supplier of its {@link #digest} that any thread may call. */
-    @SuppressWarnings("unchecked") // the value has the type of the shape
     LongSupplier freezeDigest(Object instance) {
-        if (!isHashedLater(instance)) {
+        LongSupplier later = isHashedLater(instance) ? capture(getter.get(instance)) : null;
+        if (later != null) {
+            return later;
+        }
+        try {
             long digest = digest(instance);
             return () -> digest;
+        } catch (NotEncodableException e) {
+            // An earlier field may fail too, and must come first.
+            return () -> {
+                throw e;
+            };
         }
-        Object value = Objects.requireNonNull(getter.get(instance));
-        Object frozen = value instanceof Map<?, ?> map
-                ? MapShape.freeze((Map<Object, Object>) map)
-                : Arrays.asList(((Collection<?>) value).toArray());
-        return () -> digestOf(frozen);
     }
 
-    /** Estimates the bytes that {@link #freezeDigest} hashes at once. */
+    @SuppressWarnings("unchecked") // the value has the type of the shape
+    private @Nullable LongSupplier capture(@Nullable Object value) {
+        if (!copyable) {
+            Object frozen = value instanceof Map<?, ?> map
+                    ? MapShape.freeze((Map<Object, Object>) map)
+                    : Arrays.asList(((Collection<?>) Objects.requireNonNull(value)).toArray());
+            return () -> digestOf(frozen);
+        }
+        LongSupplier copy = Copier.forDigest(codec.shape(), value, Objects.requireNonNull(CopyBudget.current()));
+        return copy == null
+                ? null
+                : () -> {
+                    try {
+                        return Digests.then(idDigest, copy.getAsLong());
+                    } catch (RuntimeException e) {
+                        throw NotEncodableException.of(codec.where(), e);
+                    }
+                };
+    }
+
+    /** Estimates the pause of {@link #freezeDigest}, as the bytes that could be hashed in that time. */
     long bytesHashedAtOnce(Object instance) {
-        return isHashedLater(instance) ? 0 : SizeEstimate.of(codec.shape(), getter.get(instance));
+        Object value = getter.get(instance);
+        if (!isHashedLater(instance)) {
+            return SizeEstimate.of(codec.shape(), value);
+        }
+        return copyable ? HASHED_BYTES_PER_COPIED_VALUE * SizeEstimate.copiedValues(codec.shape(), value) : 0;
     }
 }

@@ -3,32 +3,25 @@ package io.muster.codec.state;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
-import io.muster.codec.shape.ArrayShape;
-import io.muster.codec.shape.AtomicShape;
-import io.muster.codec.shape.CollectionShape;
 import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.GraphShape;
 import io.muster.codec.shape.Graphs;
 import io.muster.codec.shape.JsonShape;
-import io.muster.codec.shape.MapShape;
-import io.muster.codec.shape.ObjectShape;
-import io.muster.codec.shape.Scalar;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.shape.ValueCodecShape;
-import io.muster.codec.type.Containers;
 import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Wrappers;
-import java.lang.reflect.Array;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,10 +46,9 @@ final class StateSurvey implements LiveState.Survey {
 
     private final Purpose purpose;
     private final Wrappers wrappers = new Wrappers();
-    private final ValueNotes valueNotes = new ValueNotes(wrappers);
+    private final boolean omitting;
     private final IdentityHashMap<Object, Identity> identities;
     private final IdentityHashMap<LiveState, List<FieldWalk>> walks = new IdentityHashMap<>();
-    private final Set<Object> sharedInitials = Collections.newSetFromMap(new IdentityHashMap<>());
     private final RecordTrials trials = new RecordTrials();
     private int ids;
     private int surveyed;
@@ -86,6 +78,11 @@ final class StateSurvey implements LiveState.Survey {
     }
 
     private StateSurvey(Purpose purpose, Collection<LiveState> states) {
+        this(purpose, states, mayOmit());
+    }
+
+    private StateSurvey(Purpose purpose, Collection<LiveState> states, boolean omitting) {
+        this.omitting = omitting;
         this.purpose = purpose;
         this.identities = new IdentityHashMap<>(
                 purpose == Purpose.INSPECTION
@@ -118,6 +115,27 @@ final class StateSurvey implements LiveState.Survey {
         new StateSurvey(Purpose.INSPECTION, List.of()).add(List.of(state));
     }
 
+    /**
+     * Returns a supplier of the survey of copied states, which may be called once on any thread. {@code copies} has the
+     * fields of each state.
+     */
+    static Supplier<StateSurvey> ofCopies(List<LiveState> states, Function<LiveState, List<StateCopy.Field>> copies) {
+        boolean omitting = mayOmit();
+        return () -> {
+            StateSurvey survey = new StateSurvey(Purpose.SNAPSHOT, states, omitting);
+            for (LiveState state : states) {
+                survey.add(state, Set.of(), walk -> copies.apply(state)
+                        .get(walk.index)
+                        .write(Packer.discarding(walk), walk));
+            }
+            return survey;
+        };
+    }
+
+    private static boolean mayOmit() {
+        return !OlderReaders.exist() && StateFindings.olderMember() == null;
+    }
+
     private StateSurvey add(Collection<LiveState> states) {
         for (LiveState state : states) {
             Set<Object> kept = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -127,19 +145,23 @@ final class StateSurvey implements LiveState.Survey {
                     kept.add(value);
                 }
             }
-            int before = identities.size();
-            List<FieldWalk> fields = new ArrayList<>();
-            for (int i = 0; i < state.fields().size(); i++) {
-                FieldWalk walk = new FieldWalk(state, i, kept);
-                walk.run();
-                fields.add(walk);
-            }
-            walks.put(state, fields);
-            if (purpose != Purpose.INSPECTION) {
-                state.objects(identities.size() - before);
-            }
+            add(state, kept, FieldWalk::run);
         }
         return this;
+    }
+
+    private void add(LiveState state, Set<Object> kept, Consumer<FieldWalk> walker) {
+        int before = identities.size();
+        List<FieldWalk> fields = new ArrayList<>();
+        for (int i = 0; i < state.fields().size(); i++) {
+            FieldWalk walk = new FieldWalk(state, i, kept);
+            walker.accept(walk);
+            fields.add(walk);
+        }
+        walks.put(state, fields);
+        if (purpose != Purpose.INSPECTION) {
+            state.objects(identities.size() - before);
+        }
     }
 
     @Override
@@ -166,11 +188,12 @@ final class StateSurvey implements LiveState.Survey {
         return writer;
     }
 
-    /** The walk over one state field. */
-    private final class FieldWalk implements Tracker {
+    /** The walk over one state field, or over its copy. */
+    private final class FieldWalk implements Tracker, Occurrence.Visitor {
         private final LiveState state;
         private final int index;
         private final StateField field;
+        private final FieldNotes live;
         private final Consumer<String> report;
 
         /** The objects that the constructor put into state fields and that are still there. */
@@ -200,7 +223,8 @@ final class StateSurvey implements LiveState.Survey {
             this.index = index;
             this.field = state.fields().get(index);
             this.kept = kept;
-            this.report = finding -> StateFindings.addChange(field.id() + ": " + finding);
+            this.live = new FieldNotes(state, index, wrappers);
+            this.report = live::report;
         }
 
         void run() {
@@ -239,7 +263,7 @@ final class StateSurvey implements LiveState.Survey {
 
         @Override
         public void put(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
-            Object held = behindAccessor != null && size(behindAccessor) == size(value) ? behindAccessor : value;
+            Object held = FieldNotes.held(value, behindAccessor);
             behindAccessor = null;
             if (purpose == Purpose.INSPECTION && ++visited > INSPECTED_MAX) {
                 throw new Enough();
@@ -251,83 +275,101 @@ final class StateSurvey implements LiveState.Survey {
                 descend(out, shape, value, initial);
                 return;
             }
+            boolean inGraph = Graphs.isWritten(out);
             if (purpose == Purpose.SNAPSHOT && ++surveyed == BRIEF_MAX && StateFindings.addLarge(field.id())) {
                 throw new Enough();
             }
             boolean container = Shape.isContainer(shape);
-            Wrappers.Unwrapped unwrapped = container ? wrappers.unwrap(held) : new Wrappers.Unwrapped(value, List.of());
+            Wrappers.Unwrapped unwrapped = live.unwrap(shape, value, held);
             Object target = unwrapped.target();
-            if (depth == 0 && container && isConstant(shape, value, unwrapped)) {
+            if (depth == 0 && container && live.isConstant(shape, value, unwrapped)) {
                 return;
             }
-            isInitial |= depth == 0 && value == initial;
-            boolean identified = hasIdentity(target, container);
+            boolean identified = FieldNotes.hasIdentity(target, container);
             Identity known = identified ? identities.get(target) : null;
-            if (known != null && omits(out, shape, known, unwrapped)) {
+            if (known != null && omits(shape, known, unwrapped.names(), depth == 0 || inGraph)) {
                 return;
-            }
-            Identity identity = known == null && identified ? new Identity() : known;
-            if (known == null && identity != null) {
-                identities.put(target, identity);
-            } else if (known != null && known.id == 0 && repeated == 0) {
-                known.id = ++ids;
-            }
-            boolean inGraph = Graphs.isWritten(out);
-            if (inGraph && depth == 0 && !container && identity != null && identity.id == 0) {
-                // With an id, the root is decoded into its field's initial object, which its children then refer to.
-                identity.id = ++ids;
             }
             // Report no findings if another reference to the object restores it with all its properties.
             boolean restoredElsewhere = known != null || (kept.contains(target) && !(depth == 0 && value == initial));
             Consumer<String> changes = restoredElsewhere ? finding -> {} : report;
-            Note note = container
-                    ? valueNotes.ofContainer(unwrapped, initialOf(value, initial), changes)
-                    : valueNotes.ofObject(shape, value, changes);
-            if (note == Note.NONE && held.getClass() != value.getClass()) {
-                // The encoded tag describes the accessor's result, so note the form of the field's own container.
-                String form = ContainerForms.of(target);
-                note = form == null ? note : Note.of(0, form);
-            }
-            if (container && known == null && purpose != Purpose.ROLLBACK && !hasPlainKeys(shape)) {
+            Note note = live.note(shape, value, held, unwrapped, initial, depth == 0, changes);
+            if (container && known == null && purpose != Purpose.ROLLBACK && !FieldNotes.hasPlainKeys(shape)) {
                 ValueNotes.checkKeys(
                         target, purpose == Purpose.INSPECTION ? INSPECTED_MAX : Integer.MAX_VALUE, changes);
             }
-            occurrences.add(identity);
-            notes.add(note);
-            visitParts(out, shape, value, initial, known != null, container && ContainerForms.isView(target));
+            boolean view = container && ContainerForms.isView(target);
+            boolean root = depth == 0;
+            Shape<Object> own = note.has(Note.SUBCLASS) ? live.subclass(shape, value, undoes()) : shape;
+            enter(
+                    new Occurrence(
+                            identified ? target : null,
+                            note,
+                            unwrapped.names(),
+                            root,
+                            root && value == initial,
+                            view,
+                            inGraph),
+                    known,
+                    shape,
+                    FieldNotes.elements(value),
+                    () -> descend(out, own, value, initial));
         }
 
-        /** Visits the parts of the occurrence that was added last. */
-        private void visitParts(
-                Packer out, Shape<Object> shape, Object value, @Nullable Object initial, boolean known, boolean view) {
-            Identity identity = occurrences.getLast();
+        @Override
+        public void visit(Packer out, Object head, Occurrence.Content content) {
+            Occurrence found = Occurrence.of(head);
+            Identity known = found.target() == null ? null : identities.get(found.target());
+            if (known != null && omits(content.shape(), known, found.wrappers(), found.root() || found.inGraph())) {
+                content.skipContent();
+            } else {
+                enter(found, known, content.shape(), content.size(), () -> content.writeContent(out, this));
+            }
+        }
+
+        @Override
+        public boolean encodes() {
+            return false;
+        }
+
+        /** Adds an occurrence, and visits its parts. {@code known} is null unless its object has occurred before. */
+        private void enter(Occurrence found, @Nullable Identity known, Shape<?> shape, int size, Runnable parts) {
+            isInitial |= found.initial();
+            Identity identity = known;
+            if (known == null && found.target() != null) {
+                identity = new Identity();
+                identities.put(found.target(), identity);
+            } else if (known != null && known.id == 0 && repeated == 0) {
+                known.id = ++ids;
+            }
+            if (found.inGraph() && found.root() && !Shape.isContainer(shape) && identity != null && identity.id == 0) {
+                // With an id, the root is decoded into its field's initial object, which its children then refer to.
+                identity.id = ++ids;
+            }
+            occurrences.add(identity);
+            notes.add(found.note());
             // A graph has each node once, so the parts of a revisited object need ids of their own.
-            int revisits = !known || Graphs.isWritten(out) ? 0 : 1;
+            int revisits = known == null || found.inGraph() ? 0 : 1;
             repeated += revisits;
-            views += view ? 1 : 0;
-            long values = 1L + (value.getClass().isArray() ? Array.getLength(value) : Containers.size(value));
+            views += found.view() ? 1 : 0;
+            long values = 1L + size;
             repeatsLeft += repeated > 0 ? -values : REPEATS_RATIO * values;
-            descend(out, notes.getLast().has(Note.SUBCLASS) ? subclass(shape, value) : shape, value, initial);
-            if (identity != null && !known && repeated == 0 && views == 0) {
+            parts.run();
+            if (identity != null && known == null && repeated == 0 && views == 0) {
                 identity.decodedAs = shape;
             }
-            views -= view ? 1 : 0;
+            views -= found.view() ? 1 : 0;
             repeated -= revisits;
         }
 
         /** Notes a further reference to an object without its content, if the repeats have reached their limit. */
-        private boolean omits(Packer out, Shape<?> shape, Identity known, Wrappers.Unwrapped value) {
-            if (repeatsLeft >= 0
-                    || depth == 0
-                    || !shape.equals(known.decodedAs)
-                    || Graphs.isWritten(out)
-                    || OlderReaders.exist()
-                    || StateFindings.olderMember() != null) {
+        private boolean omits(Shape<?> shape, Identity known, List<String> wrapped, boolean required) {
+            if (repeatsLeft >= 0 || required || !omitting || !shape.equals(known.decodedAs)) {
                 return false;
             }
             known.id = known.id == 0 ? ++ids : known.id;
             occurrences.add(known);
-            notes.add(new Note(0, 0, Note.OMITTED, "", 0, value.names()));
+            notes.add(new Note(0, 0, Note.OMITTED, "", 0, wrapped));
             return true;
         }
 
@@ -348,82 +390,22 @@ final class StateSurvey implements LiveState.Survey {
 
         @Override
         public void nullOptional() {
-            report.accept("an Optional that is null becomes empty. Initialize it with Optional.empty()");
+            live.reportNullOptional();
         }
 
         @Override
         public void sharedInitials(List<Object> objects) {
-            sharedInitials.addAll(objects);
+            live.addSharedInitials(objects);
         }
 
         private void descend(Packer out, Shape<Object> shape, Object value, @Nullable Object initial) {
             boolean opaque =
                     shape instanceof GraphShape || shape instanceof JsonShape || shape instanceof ValueCodecShape;
-            if (!opaque && (purpose == Purpose.INSPECTION || hasOccurrences(shape))) {
+            if (!opaque && (purpose == Purpose.INSPECTION || FieldNotes.hasOccurrences(shape))) {
                 depth++;
                 shape.put(out, value, initial);
                 depth--;
             }
         }
-
-        private Shape<Object> subclass(Shape<Object> declared, Object value) {
-            String older = StateFindings.olderMember();
-            if (older != null && !state.subclasses().wereRestored()) {
-                throw new NotEncodableException(
-                        "",
-                        "an instance of the subclass " + value.getClass().getName() + ", which member " + older
-                                + " may not be able to restore",
-                        "Start that member with this version of Muster, or remove it");
-            }
-            return purpose == Purpose.ROLLBACK ? declared : state.subclasses().of(value.getClass());
-        }
-
-        /** Returns whether a state field is final and holds plain elements that cannot be changed through it. */
-        private boolean isConstant(Shape<Object> shape, Object value, Wrappers.Unwrapped unwrapped) {
-            boolean readOnly = unwrapped.readOnly()
-                    || ContainerForms.isImmutable(value)
-                    || (Wrappers.isWrapper(unwrapped.target()) && !Containers.isModifiable(value));
-            return readOnly && field.isFinal() && value == state.initial(index) && !hasOccurrences(shape);
-        }
-
-        private ValueNotes.Initial initialOf(Object value, @Nullable Object initial) {
-            if (initial == null) {
-                return new ValueNotes.Initial(null, false, false);
-            }
-            boolean refillable =
-                    value == initial || (depth == 0 ? state.hasOwnInitial(index) : !sharedInitials.contains(initial));
-            return new ValueNotes.Initial(wrappers.unwrap(initial), refillable, depth == 0);
-        }
-    }
-
-    private static int size(Object value) {
-        return value instanceof Map<?, ?> map ? map.size() : value instanceof Collection<?> all ? all.size() : -1;
-    }
-
-    private static boolean hasIdentity(Object target, boolean container) {
-        return container
-                ? !ContainerForms.isImmutable(target)
-                : !target.getClass().isArray() || Array.getLength(target) > 0;
-    }
-
-    private static boolean hasPlainKeys(Shape<?> shape) {
-        return switch (shape) {
-            case CollectionShape collection -> collection.inner().isPlain();
-            case MapShape map -> map.key().isPlain();
-            default -> true;
-        };
-    }
-
-    /** Returns whether a shape's values may contain occurrences, as defined by {@code Tracker.isOccurrence}. */
-    private static boolean hasOccurrences(Shape<?> shape) {
-        return switch (shape) {
-            case Scalar<?> scalar -> false;
-            case CollectionShape collection -> !collection.inner().isPlain();
-            case MapShape map -> !map.key().isPlain() || !map.inner().isPlain();
-            case ArrayShape array -> !array.inner().isPlain();
-            case AtomicShape atomic -> hasOccurrences(atomic.inner());
-            case ObjectShape object -> !object.members().arePlain();
-            default -> !shape.isPlain();
-        };
     }
 }

@@ -98,6 +98,13 @@ final class ValueNotes {
         return Subclasses.isSubclass(shape, value) ? Note.of(Note.SUBCLASS, type.getName()) : Note.NONE;
     }
 
+    /** Returns the instances of the declared class itself that {@link #ofObject} may report. */
+    static Set<Object> constants(Shape<?> shape, Class<?> type) {
+        return Subclasses.extensible(shape) != null && RecordShape.hasIdentity(type) && !isSingleton(shape, type)
+                ? CONSTANTS.get(type).keySet()
+                : Set.of();
+    }
+
     private static boolean isSingleton(Shape<?> declared, Class<?> type) {
         Subclasses all =
                 declared instanceof ObjectShape object ? object.subclasses() : ((RecordShape) declared).subclasses();

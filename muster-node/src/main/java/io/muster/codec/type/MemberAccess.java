@@ -28,10 +28,63 @@ public final class MemberAccess {
         Object get(Object target);
     }
 
+    /** Reads a member of the type {@code long}, {@code int} or {@code double}, also without boxing. */
+    public interface NumberGetter extends Getter {
+        /** Returns the bits of the value. */
+        long bits(Object target);
+
+        /** Returns whether the bits are those of a {@code double}, and not an integer. */
+        default boolean isDouble() {
+            return false;
+        }
+    }
+
+    private record IntGetter(MethodHandle handle) implements NumberGetter {
+        @Override
+        public long bits(Object target) {
+            try {
+                return (int) handle.invokeExact(target);
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        }
+
+        @Override
+        public Object get(Object target) {
+            return (int) bits(target);
+        }
+    }
+
+    private record DoubleGetter(MethodHandle handle) implements NumberGetter {
+        @Override
+        public long bits(Object target) {
+            try {
+                return Double.doubleToRawLongBits((double) handle.invokeExact(target));
+            } catch (Throwable e) {
+                throw unchecked(e);
+            }
+        }
+
+        @Override
+        public Object get(Object target) {
+            return Double.longBitsToDouble(bits(target));
+        }
+
+        @Override
+        public boolean isDouble() {
+            return true;
+        }
+    }
+
     /** Reads a member of the type {@code long}, also without boxing. */
-    public interface LongGetter extends Getter {
+    public interface LongGetter extends NumberGetter {
         /** Returns the value without boxing it. */
         long unboxed(Object target);
+
+        @Override
+        default long bits(Object target) {
+            return unboxed(target);
+        }
 
         @Override
         default Object get(Object target) {
@@ -89,6 +142,12 @@ public final class MemberAccess {
     private static Getter getter(MethodHandle handle) {
         if (handle.type().returnType() == long.class) {
             return longGetter(handle);
+        }
+        if (handle.type().returnType() == int.class) {
+            return new IntGetter(handle.asType(MethodType.methodType(int.class, Object.class)));
+        }
+        if (handle.type().returnType() == double.class) {
+            return new DoubleGetter(handle.asType(MethodType.methodType(double.class, Object.class)));
         }
         MethodHandle get = handle.asType(MethodType.methodType(Object.class, Object.class));
         return target -> {

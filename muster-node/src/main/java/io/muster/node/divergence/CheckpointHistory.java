@@ -1,5 +1,6 @@
 package io.muster.node.divergence;
 
+import io.muster.codec.CopyBudget;
 import io.muster.codec.StateFindings;
 import io.muster.inspect.Inspectable;
 import io.muster.node.env.NodeLogger;
@@ -197,8 +198,16 @@ final class CheckpointHistory {
         if (sizedIndex != state.lastIndex()) {
             sizedIndex = state.lastIndex();
             hold.resize();
-            hashedLater = Boolean.TRUE.equals(attempt(Inspectable.of(state.handler())::isHashedLater));
+            hashedLater = isHashedLater();
         }
+    }
+
+    private boolean isHashedLater() {
+        return Boolean.TRUE.equals(attempt(lease(), Inspectable.of(state.handler())::isHashedLater));
+    }
+
+    private CopyBudget.Lease lease() {
+        return context.metrics().copyBudget().lease();
     }
 
     long costNanos() {
@@ -287,11 +296,13 @@ final class CheckpointHistory {
         long began = context.now();
         Inspectable handler = Inspectable.of(state.handler());
         boolean urgent = suspicious || requested;
-        if (!handler.isHashedLater()) {
+        if (!isHashedLater()) {
             return false;
         }
         LongSupplier held = context.stopwatch().get();
-        LongSupplier frozen = urgent || began - restartedAt >= SETTLING_NANOS ? attempt(handler::freezeDigest) : null;
+        CopyBudget.Lease copy = lease();
+        LongSupplier frozen =
+                urgent || began - restartedAt >= SETTLING_NANOS ? attempt(copy, handler::freezeDigest) : null;
         if (frozen != null) {
             onHeld(held.getAsLong());
             Pending begun = new Pending(own, began, new CompletableFuture<>(), new AtomicLong());
@@ -299,9 +310,12 @@ final class CheckpointHistory {
             undigested = false;
             context.background().execute(() -> {
                 Long digest = attempt(frozen::getAsLong);
+                copy.release();
                 begun.endedAt.set(context.now());
                 begun.digest.complete(digest);
             });
+        } else {
+            copy.release();
         }
         return true;
     }
@@ -342,7 +356,7 @@ final class CheckpointHistory {
 
     /** Estimates the bytes that a digest must hash on the applier, while calls wait. */
     private long bytes() {
-        Long bytes = attempt(() -> Inspectable.of(state.handler()).stateObjects().stream()
+        Long bytes = attempt(lease(), () -> Inspectable.of(state.handler()).stateObjects().stream()
                 .mapToLong(each -> each.state().bytesHashedAtOnce(each.instance()))
                 .sum());
         return bytes == null ? 0 : bytes;
@@ -418,6 +432,10 @@ final class CheckpointHistory {
         onHeld(held.getAsLong());
         onDigested(began, context.now());
         return digest;
+    }
+
+    private <T> @Nullable T attempt(CopyBudget.Lease copy, Supplier<T> capture) {
+        return attempt(() -> copy.capture(capture));
     }
 
     private <T> @Nullable T attempt(Supplier<@Nullable T> digest) {

@@ -3,6 +3,7 @@ package io.muster.node.env;
 import io.muster.Consistency;
 import io.muster.MusterConfig;
 import io.muster.Outcome;
+import io.muster.codec.CopyBudget;
 import io.muster.config.HeapBudget;
 import io.muster.config.RuntimeKeys;
 import java.util.EnumMap;
@@ -39,20 +40,23 @@ public final class NodeMetrics {
 
     private final NodeTelemetry telemetry;
     private final KeyBudget keyBudget;
+    private final CopyBudget copyBudget;
 
     /** Creates metrics with the tracing of writes disabled. */
     public NodeMetrics() {
-        this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0));
+        this(new NodeTelemetry("", 0), new KeyBudget(Long.MAX_VALUE, 0), Long.MAX_VALUE);
     }
 
     public NodeMetrics(MusterConfig config, HeapBudget heap) {
         this(
                 new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)),
-                keyBudget(config, heap));
+                keyBudget(config, heap),
+                heap.copies());
         telemetry.share(heap);
     }
 
-    private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget) {
+    private NodeMetrics(NodeTelemetry telemetry, KeyBudget keyBudget, long copyBytes) {
+        this.copyBudget = new CopyBudget(copyBytes);
         this.keyBudget = keyBudget;
         this.telemetry = telemetry;
         for (Consistency level : Consistency.values()) {
@@ -72,6 +76,11 @@ public final class NodeMetrics {
     /** Returns the node's heap budget for idempotency keys. */
     public KeyBudget keyBudget() {
         return keyBudget;
+    }
+
+    /** Returns the node's heap budget for copies of states. */
+    public CopyBudget copyBudget() {
+        return copyBudget;
     }
 
     public NodeTelemetry telemetry() {

@@ -1,5 +1,6 @@
 package io.muster.node.snapshots;
 
+import io.muster.codec.CopyBudget;
 import io.muster.node.env.NodeMetrics;
 import io.muster.raft.SnapshotMark;
 import java.util.function.Consumer;
@@ -39,10 +40,14 @@ public final class SnapshotProgress {
     /** Called when a snapshot ends, with its failure, or with null if the snapshot was stored. */
     public volatile Consumer<@Nullable Exception> listener = failure -> {};
 
+    /** The heap that the snapshot's copy of the state holds until {@link #end}. */
+    public final CopyBudget.Lease copy;
+
     private final LongSupplier nanoTime;
 
     public SnapshotProgress(NodeMetrics metrics, LongSupplier nanoTime) {
         this.metrics = metrics;
+        this.copy = metrics.copyBudget().lease();
         this.nanoTime = nanoTime;
     }
 
@@ -59,6 +64,7 @@ public final class SnapshotProgress {
      * writing it was abandoned. Thread-safe.
      */
     public void end() {
+        copy.release();
         endedAt = nanoTime.getAsLong();
         underway = false;
     }

@@ -57,6 +57,7 @@ final class IdleSnapshot {
         boolean saved = store.marks(group).stream().anyMatch(mark -> mark.last().index() >= lastCommand);
         StateWriter frozen = saved ? null : freeze(state, progress);
         if (frozen == null) {
+            progress.copy.release();
             return null;
         }
         progress.retain = state.applied();
@@ -72,7 +73,7 @@ final class IdleSnapshot {
         try (StateFindings findings = StateFindings.ofSnapshot(null)) {
             findings.giveUpIfLarge();
             try {
-                return state.freeze();
+                return progress.copy.capture(state::freeze);
             } catch (RuntimeException e) {
                 // Other failures are left to the next regular snapshot.
                 if (e instanceof NotEncodableException && findings.largeField() == null) {

@@ -423,11 +423,12 @@ public final class SnapshotScheduler {
         StateWriter frozen = null;
         RuntimeException failure = null;
         try {
-            frozen = skipped ? null : due.state.freeze();
+            frozen = skipped ? null : due.progress.copy.capture(due.state::freeze);
         } catch (RuntimeException e) {
             failure = e;
         }
         if (givenUp.getAsBoolean()) {
+            due.progress.copy.release();
             return;
         }
         due.progress.retain = due.state.none() ? due.entries : Math.min(due.entries, config.retain());

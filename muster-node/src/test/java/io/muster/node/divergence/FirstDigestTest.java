@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 class FirstDigestTest implements ComparedState {
     private final Table table = new Table();
     private final CommandHandler handler = TypedStateMachine.of(table);
+    private final NodeMetrics metrics = new NodeMetrics();
     private long now;
     private long index;
 
@@ -34,7 +35,7 @@ class FirstDigestTest implements ComparedState {
                             .orThrow(),
                     (peer, payload) -> {},
                     new EventHub(NodeEnvironment.REAL),
-                    new NodeMetrics(),
+                    metrics,
                     () -> now,
                     () -> {
                         long began = now;
@@ -118,6 +119,16 @@ class FirstDigestTest implements ComparedState {
         grow();
         assertEquals(0, digestsDuringWrites());
         assertEquals(ComparisonRounds.Size.LARGE, history.size());
+    }
+
+    @Test
+    void mutableRowsAreHashedFromACopyThatIsThenReleased() {
+        table.apply(100_000, null);
+        assertEquals(ComparisonRounds.Size.BACKGROUND, history.size());
+        assertEquals(0, digestsDuringWrites());
+        assertEquals(
+                handler.comparedDigest(), history.takeFinished().checkpoint().state());
+        assertEquals(0, metrics.copyBudget().used());
     }
 
     @Override
