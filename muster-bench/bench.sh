@@ -1,10 +1,15 @@
 #!/usr/bin/env bash
 # Runs a benchmark on this machine. Data is written to target/bench and removed by the next run.
 #   bench.sh [peers [rounds [secs [systems [scenarios]]]]] Muster beside other Raft libraries; writes tables and charts
-#   bench.sh rate [rounds [secs [systems [loads]]]] the highest rate of independent requests with a p99 under 50 ms
-#   bench.sh latency [rounds [secs [rates [systems [loads]]]]] latency at fixed rates, and the seconds with a p99 over 50 ms
-#   bench.sh tail [secs [rate [systems [loads]]]] the causes of the slowest requests
-#   bench.sh chart CSV SVG      draws the samples of rate or latency as p99 over rate; paths are relative to the repository
+#   bench.sh rate [OPTIONS]      climb, confirm and loop on the same clusters
+#   bench.sh climb [OPTIONS]     interleaved rounds at fixed rates; finds the rate at which the median p99 crosses 50 ms
+#   bench.sh confirm samples=CSV [OPTIONS] holds each such rate for a minute, and steps down if it fails
+#   bench.sh loop [OPTIONS]      callers that write in a loop
+#   bench.sh sustain [OPTIONS]   ten minutes of the read mix on accounts and on orders: failed calls and leader changes
+#   bench.sh report samples=CSV  prints the tables of earlier samples
+#   bench.sh script [OPTIONS]    reads the six commands above from its input, one a line, and keeps the clusters warm until "exit"
+#   bench.sh tail [OPTIONS]      the causes of the slowest requests, for one system, load and rate
+#   bench.sh chart CSV SVG       draws the median p99 over the rate
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh pause [rounds [entries [bytes]]] longest calls during snapshots of mutable and of immutable values
@@ -28,9 +33,16 @@
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh jobs [rounds [throughput]] bursts of jobs; cost of a backlog and of stored schedules
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
-# rate, latency and tail need Linux and cc, and keep each sample in a CSV file. Separate several rates, systems or loads by commas.
-#   systems: bean keyed baseline_bean baseline_keyed jgroups jraft jraft_batched floor
-#   loads: writes mixed typical cloud_writes cloud_mixed cloud_typical
+# The commands with OPTIONS need Linux and cc. Paths are relative to the repository. The options, with their defaults for rate:
+#   systems=bean,keyed,jraft,jraft_batched,jgroups   also baseline_bean, baseline_keyed and floor; those with keys only write
+#   loads=writes,cloud_writes,mixed,cloud_mixed      also orders, for bean and baseline_bean
+#   rates[.SYSTEM][.LOAD]=N,N,...                    requests a second; a system's rates precede those of a load
+#   rounds=4 seconds=4 callers=1,16
+#   warm-up=240                                      the most seconds for each cluster
+#   confirm-seconds=60 steps=100,85,70               the percentages of a result that confirm tries
+#   samples=CSV                                      the file to which samples are appended; a new one by default
+#   flag=FLAG                                        a JVM flag for the nodes, such as a profiler's agent; may be repeated
+# The flags -Dbench.rows=N and -Dbench.interval=N set the size of the state and the writes between two snapshots.
 # The systems whose names begin with baseline run another build of Muster: set BENCH_BASELINE to its class path.
 # The nodes log to target/bench.log. To profile every process, set JDK_JAVA_OPTIONS=-XX:StartFlightRecording:filename=DIRECTORY.
 set -euo pipefail
@@ -55,10 +67,9 @@ fi
 flags=-Xmx2g
 case "${1:-peers}" in
     peers) program=compare.Comparison ;;
-    rate) program=compare.RateComparison ;;
+    rate | climb | confirm | loop | sustain | report | script) program=compare.RateComparison; set -- "$1" "$@" ;;
     tail) program=compare.TailProfile ;;
     chart) program=compare.LatencyChart ;;
-    latency) program=compare.LatencyComparison ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     pause) program=PauseBenchmark; flags=-Xmx64m ;;
     switch) program=SwitchBenchmark; flags=-Xmx64m ;;
@@ -83,7 +94,7 @@ case "${1:-peers}" in
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
 esac
 case "${1:-}" in
-    rate | latency | tail) cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
+    rate | climb | confirm | loop | sustain | script | tail) cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
 esac
 # The pattern is relative, because this file is read as Latin-1.
 cat >"$here/target/logging.properties" <<PROPERTIES

@@ -435,6 +435,7 @@
     <allow pkg="org.HdrHistogram"/>
     <allow pkg="org.jgroups"/>
     <allow pkg="com.alipay"/>
+    <allow pkg="org.rocksdb"/>
     <allow pkg="io.aeron"/>
     <allow pkg="org.agrona"/>
   </subpackage>

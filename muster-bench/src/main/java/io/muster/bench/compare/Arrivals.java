@@ -6,14 +6,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
  * The result of an open loop.
  *
  * @param writes the writes that succeeded, including those of the warm-up
- * @param failures the calls that failed
+ * @param failures the calls that failed or did not end
  * @param abandoned whether the loop ended early or left out calls
  * @param latencies the latencies after the warm-up, in nanoseconds
  * @param seconds the requests that were due in each second after the warm-up
@@ -46,19 +45,9 @@ record Arrivals(long writes, long failures, boolean abandoned, Histogram latenci
 
     /** Adds what another node has seen in the same seconds. */
     Arrivals plus(Arrivals other) {
-        return merge(
-                other,
-                IntStream.range(0, seconds.size())
-                        .mapToObj(i -> seconds.get(i).plus(other.seconds.get(i)))
-                        .toList());
-    }
-
-    Arrivals followedBy(Arrivals later) {
-        return merge(
-                later, Stream.concat(seconds.stream(), later.seconds.stream()).toList());
-    }
-
-    private Arrivals merge(Arrivals other, List<Second> merged) {
+        List<Second> merged = IntStream.range(0, seconds.size())
+                .mapToObj(i -> seconds.get(i).plus(other.seconds.get(i)))
+                .toList();
         Histogram both = new Histogram(3);
         both.add(latencies);
         both.add(other.latencies);

@@ -16,7 +16,7 @@ interface Contender {
     /** Starts a write, which completes when a majority has synced it and the leader has applied it. */
     CompletableFuture<?> writeAsync(byte[] command) throws Exception;
 
-    /** Starts a linearizable read of the counter. */
+    /** Starts a linearizable read of a random row, or of the counter if there are no rows. */
     CompletableFuture<?> readAsync() throws Exception;
 
     /** Returns whether a follower can serve {@link #readAsync}. */
@@ -29,15 +29,20 @@ interface Contender {
         return 0;
     }
 
+    /** Returns how often this node has become the leader. */
+    default long leaderships() {
+        return 0;
+    }
+
     /** Lets a system that polls use less of the processor while another one is measured. */
     default void rest(boolean resting) {}
 
     /**
-     * Makes a write, with a payment in place of the command if the workload is the typical one. Waits without a time
+     * Makes a write, with a payment in place of the command if the workload has rows. Waits without a time
      * limit: a timer for each call would be a cost of the harness.
      */
     default void write(byte[] command) throws Exception {
-        writeAsync(Workload.CURRENT == Workload.TYPICAL ? Payments.encode(Payments.next()) : command)
+        writeAsync(Workload.HAS_ROWS ? Payments.encode(Payments.next()) : command)
                 .get();
     }
 

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /** The program of one node. It answers each line of its input with one line, and ends with its input. */
@@ -24,6 +26,10 @@ public final class ContenderProcess {
     private Contender entrance;
 
     private @Nullable TailRecording recording;
+    private @Nullable Offer offer;
+
+    /** An open loop on a thread of its own, so that it can be ended early. */
+    private record Offer(OpenLoop loop, Future<Arrivals> result) {}
 
     private ContenderProcess(Contender node) throws IOException {
         this.node = node;
@@ -69,15 +75,17 @@ public final class ContenderProcess {
             case "allocated" -> ((ThreadMXBean) ManagementFactory.getThreadMXBean()).getTotalThreadAllocatedBytes();
             case "compiling" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
             case "snapshots" -> node.snapshots();
-            case "arrivals" ->
-                new OpenLoop(
-                                entrance,
-                                Integer.parseInt(words[1]),
-                                Duration.parse(words[3]),
-                                Duration.parse(words[4]),
-                                OpenLoop.EarlyEnd.valueOf(words[5]))
-                        .requests(Integer.parseInt(words[2]))
-                        .format();
+            case "leaderships" -> node.leaderships();
+            case "offer" -> {
+                offer = offer(words);
+                yield true;
+            }
+            case "slow" -> Objects.requireNonNull(offer).loop.slow();
+            case "abandon" -> {
+                Objects.requireNonNull(offer).loop.abandon();
+                yield true;
+            }
+            case "arrivals" -> Objects.requireNonNull(offer).result.get().format();
             case "forward" -> {
                 int port = Integer.parseInt(words[1]);
                 entrance = port == frontEnd.port() ? node : new Forwarder(node, port);
@@ -97,6 +105,18 @@ public final class ContenderProcess {
                 run(entrance, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))
                         .format();
         };
+    }
+
+    private Offer offer(String[] words) {
+        OpenLoop loop = new OpenLoop(
+                entrance,
+                Integer.parseInt(words[1]),
+                Duration.parse(words[3]),
+                Duration.parse(words[4]),
+                OpenLoop.EarlyEnd.valueOf(words[5]));
+        FutureTask<Arrivals> result = new FutureTask<>(() -> loop.requests(Integer.parseInt(words[2])));
+        Thread.ofPlatform().name("generator").start(result);
+        return new Offer(loop, result);
     }
 
     private static Sample run(Contender node, Scenario scenario, Duration warmUp, Duration length) throws Exception {

@@ -26,6 +26,10 @@ final class OpenLoop {
     private static final int BACKLOG_MIN = 1000;
     private static final int OPEN_SECONDS_MAX = 3;
     private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final int DRAIN_SECONDS = 5;
+
+    /** The least sleep between requests. Waking for each would take most of a core. The delay counts as latency. */
+    private static final long TICK_NANOS = 1_000_000;
 
     private final Histogram latencies =
             new ConcurrentHistogram(Duration.ofMinutes(2).toNanos(), 3);
@@ -45,10 +49,11 @@ final class OpenLoop {
     private final int[] dueBySecond;
     private final AtomicIntegerArray slowBySecond;
     private final AtomicInteger slow = new AtomicInteger();
+    private volatile boolean abandoned;
 
     /** When a loop ends before its time. */
     enum EarlyEnd {
-        /** When the system is overloaded, or this node alone has had a hundredth of all nodes' requests too late. */
+        /** When the system is overloaded, or a hundredth of all nodes' planned requests have been slow. */
         P99_MISSED,
         OVERLOADED,
         /** Never. While seconds of calls are open, further ones are left out and count as slow. */
@@ -70,16 +75,26 @@ final class OpenLoop {
         Arrays.fill(command, (byte) 1);
     }
 
+    /** Starts no more calls. */
+    void abandon() {
+        abandoned = true;
+    }
+
+    /** Returns the number of slow requests so far, or the highest integer if the loop was abandoned. */
+    int slow() {
+        return abandoned ? Integer.MAX_VALUE : slow.get();
+    }
+
     /** Makes asynchronous writes from one thread. */
     Arrivals asynchronousWrites() throws Exception {
-        return run(planned -> {
+        return run(0, planned -> {
             var unused = node.writeAsync(command).whenComplete((result, failure) -> end(planned, true, failure));
         });
     }
 
     /** Makes blocking calls that each have a new virtual thread, as the requests of a service do. */
     Arrivals requests(int readsPerWrite) throws Exception {
-        return run(planned -> {
+        return run(TICK_NANOS, planned -> {
             boolean isWrite = random.nextInt(readsPerWrite + 1) == 0;
             Thread.startVirtualThread(() -> end(planned, isWrite, call(isWrite)));
         });
@@ -126,17 +141,13 @@ final class OpenLoop {
         }
     }
 
-    private Arrivals run(Call call) throws Exception {
+    private Arrivals run(long tickNanos, Call call) throws Exception {
         double backlog = Math.max(BACKLOG_MIN, perSecond * BACKLOG_SECONDS);
-        double slowMax = earlyEnd == EarlyEnd.P99_MISSED
-                ? 0.01 * NodeSetup.NODES * perSecond * length.toMillis() / 1000
-                : Double.MAX_VALUE;
         boolean leftOut = false;
-        boolean abandoned = false;
         int calls = 0;
         for (long next = System.nanoTime(); next - from < length.toNanos() && !abandoned; ) {
             while (next - System.nanoTime() > 0) {
-                LockSupport.parkNanos(next - System.nanoTime());
+                LockSupport.parkNanos(Math.max(tickNanos, next - System.nanoTime()));
             }
             if (next - from >= 0) {
                 dueBySecond[(int) ((next - from) / SECOND_NANOS)]++;
@@ -151,14 +162,15 @@ final class OpenLoop {
             }
             next += (long) (random.nextExponential() * 1e9 / perSecond);
             boolean behind = open > backlog || System.nanoTime() - next > BACKLOG_SECONDS * 1e9;
-            abandoned = earlyEnd != EarlyEnd.NEVER && (behind || slow.get() > slowMax);
+            if (behind && earlyEnd != EarlyEnd.NEVER) {
+                abandon();
+            }
         }
-        if (!done.tryAcquire(calls, Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("a call has not ended after " + Contender.TIMEOUT_SECONDS + " s");
-        }
+        int patience = earlyEnd == EarlyEnd.NEVER ? Contender.TIMEOUT_SECONDS : DRAIN_SECONDS;
+        int unfinished = done.tryAcquire(calls, patience, TimeUnit.SECONDS) ? 0 : calls - done.availablePermits();
         return new Arrivals(
                 writes.sum(),
-                failures.sum(),
+                failures.sum() + unfinished,
                 abandoned || leftOut,
                 latencies.copy(),
                 IntStream.range(0, dueBySecond.length)

@@ -9,12 +9,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated state of a peer. Any thread may call {@link #count}, and only the applying one the other methods. */
+/**
+ * The replicated state of a peer. Any thread may call {@link #count} and {@link #query}, and only the applying one the
+ * other methods.
+ */
 final class PeerState {
-    private static final boolean TYPICAL = Workload.CURRENT == Workload.TYPICAL;
-
     private final AtomicLong count = new AtomicLong();
-    private final Map<Integer, String> rows = Workload.rows();
     private final Map<Integer, Account> accounts = Workload.accounts();
 
     /** A copy of the state, which another thread may write. */
@@ -26,9 +26,7 @@ final class PeerState {
             for (int i = 0; i < keys.length; i++) {
                 out.writeInt(keys[i]);
                 out.writeUTF(texts[i]);
-                if (TYPICAL) {
-                    out.writeLong(balances[i]);
-                }
+                out.writeLong(balances[i]);
             }
         }
     }
@@ -37,11 +35,16 @@ final class PeerState {
         return count.get();
     }
 
+    /** Returns a balance, or the count if there are no accounts. It needs no lock, because the keys never change. */
+    long query(int account) {
+        return Workload.HAS_ROWS ? Objects.requireNonNull(accounts.get(account)).balance : count();
+    }
+
     /** Applies a write. Returns its result, or null if that is the count. */
     @Nullable
     Payment apply(ByteBuffer command) {
         count.incrementAndGet();
-        if (!TYPICAL) {
+        if (!Workload.HAS_ROWS) {
             return null;
         }
         Payment payment = Payments.decode(command.duplicate());
@@ -49,17 +52,13 @@ final class PeerState {
     }
 
     Copy copy() {
-        int size = rows.size() + accounts.size();
-        Copy copy = new Copy(count(), new int[size], new String[size], new long[accounts.size()]);
+        int size = accounts.size();
+        Copy copy = new Copy(count(), new int[size], new String[size], new long[size]);
         int next = 0;
         for (Map.Entry<Integer, Account> account : accounts.entrySet()) {
             copy.keys[next] = account.getKey();
             copy.balances[next] = account.getValue().balance;
             copy.texts[next++] = account.getValue().owner;
-        }
-        for (Map.Entry<Integer, String> row : rows.entrySet()) {
-            copy.keys[next] = row.getKey();
-            copy.texts[next++] = row.getValue();
         }
         return copy;
     }
@@ -68,11 +67,7 @@ final class PeerState {
     void read(DataInput in) throws IOException {
         count.set(in.readLong());
         for (int left = in.readInt(); left > 0; left--) {
-            if (TYPICAL) {
-                accounts.put(in.readInt(), Account.of(in.readUTF(), in.readLong()));
-            } else {
-                rows.put(in.readInt(), in.readUTF());
-            }
+            accounts.put(in.readInt(), Account.of(in.readUTF(), in.readLong()));
         }
     }
 }

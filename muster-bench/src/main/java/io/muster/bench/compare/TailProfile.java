@@ -1,6 +1,7 @@
 package io.muster.bench.compare;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,8 +11,7 @@ import java.util.Locale;
 /**
  * Records a sample with the flight recorder, and prints the causes of its slowest requests.
  *
- * <p>Arguments: a directory for data, then optionally the least seconds of the sample, the rate, the systems and the
- * loads (both separated by commas).
+ * <p>Arguments: a directory for data, and {@link Options}. It takes one system, one load and one rate.
  */
 public final class TailProfile {
     private static final Duration RECOMPILE = Duration.ofSeconds(5);
@@ -26,28 +26,29 @@ public final class TailProfile {
      * @throws InterruptedException if this thread is interrupted
      */
     public static void main(String[] args) throws IOException, InterruptedException {
-        Options options = new Options(List.of(args));
-        Duration least = Duration.ofSeconds(options.number(1, 30));
-        int rate = options.number(2, 10_000);
-        List<Entrant> entrants = options.names(3, Entrant.FOR_REQUESTS, "bean");
         // The first recording of a process discards all compiled code, so one starts before the warm-up.
-        Turns turns = new Turns(options.directory("tail"), "-XX:StartFlightRecording:settings=none");
-        turns.run(1, entrants, options.names(4, List.of(Load.values()), "writes"), turn -> {
+        Options options = new Options(List.of("flag=-XX:StartFlightRecording:settings=none"))
+                .plus(List.of(args).subList(1, args.length));
+        Entrant entrant = options.systems("bean").getFirst();
+        Load load = options.loads("writes").getFirst();
+        int rate = options.rates(entrant, load, "10000").getFirst();
+        try (Clusters clusters =
+                new Clusters(Files.createDirectories(Path.of(args[0], "tail").toAbsolutePath()))) {
+            ProcessCluster cluster = clusters.use(entrant, load, options);
             TailCauses causes = new TailCauses(Instant.now());
-            turn.cluster().startRecordings();
+            cluster.startRecordings();
             // Enabling the events discards some compiled code.
-            turn.cluster().arrivals(rate, turn.load().readsPerWrite, RECOMPILE, Duration.ZERO, OpenLoop.EarlyEnd.NEVER);
-            Arrivals seen =
-                    turns.sample(turn, rate, least, OpenLoop.EarlyEnd.NEVER).seen();
-            for (Path file : turn.cluster().finishRecordings()) {
+            Arrivals seen = cluster.arrivals(
+                    rate, load.readsPerWrite, RECOMPILE, options.seconds("seconds", 30), OpenLoop.EarlyEnd.NEVER);
+            for (Path file : cluster.finishRecordings()) {
                 causes.read(file);
             }
             System.out.printf(
                     Locale.ROOT,
                     "%n%s, requests above the p99 of %.1f ms:%n%n%s%n",
-                    turn.entrant().title(),
+                    entrant.title(),
                     seen.millisAt(99),
                     causes.format(seen.latencies().getValueAtPercentile(99)));
-        });
+        }
     }
 }
