@@ -18,6 +18,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.LinkedList;
@@ -54,6 +55,10 @@ final class ContainerCopier extends Copier {
     // Examining a container takes much longer than copying a small one, so the results are kept by likeness.
     private final Map<Object, Examined> examined = new HashMap<>();
     private @Nullable Examined last;
+
+    // The budget does not count the entries of a LargeMap, so one that many rows share is frozen and hashed only once.
+    private final IdentityHashMap<LargeMap<?, ?>, Map<?, ?>> frozenMaps = new IdentityHashMap<>();
+    private final IdentityHashMap<Map<?, ?>, Long> frozenDigests = new IdentityHashMap<>();
 
     /**
      * What the encoder would have asked the container.
@@ -146,7 +151,8 @@ final class ContainerCopier extends Copier {
         int size = values == null ? ((Collection<?>) value).size() : ((Map<?, ?>) value).size();
         tape.addNumber(size);
         if (freezes(shape, value)) {
-            tape.add(new Form(form.tag, false, false, ((LargeMap<?, ?>) value).freeze()));
+            tape.add(new Form(
+                    form.tag, false, false, frozenMaps.computeIfAbsent((LargeMap<?, ?>) value, LargeMap::freeze)));
             return;
         }
         tape.add(form);
@@ -245,7 +251,7 @@ final class ContainerCopier extends Copier {
         long sum = tape.nextNumber();
         Form form = (Form) Objects.requireNonNull(tape.next());
         if (form.frozen != null) {
-            return shape.digest(form.frozen, depth);
+            return frozenDigests.computeIfAbsent(form.frozen, map -> shape.digest(map, depth));
         }
         int below = Digests.below(depth);
         for (long left = sum; left > 0; left--) {

@@ -119,6 +119,11 @@ final class FieldRecorder extends OutputStream implements Packer.Deferrals {
                 return;
             }
             Tape.require(lease.take(OCCURRENCE_BYTES, OCCURRENCE_VALUES));
+            if (!root && Graphs.isDeferred(shape, value) && !ContainerCopier.freezes(shape, value)) {
+                // The shape keeps the elements for later, and does so again for each reference to a shared container.
+                long elements = FieldNotes.elements(value);
+                Tape.require(lease.take(elements * CopyBudget.VALUE_BYTES, elements));
+            }
             Occurrence found = notes.describe(shape, value, held, initial, root, Graphs.isWritten(out));
             Shape<Object> own = found.note().has(Note.SUBCLASS) ? notes.subclass(shape, value, false) : shape;
             Recorded content = record(shape, FieldNotes.elements(value), () -> own.put(out, value, initial));

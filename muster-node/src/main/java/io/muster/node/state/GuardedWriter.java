@@ -10,8 +10,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A writer that turns an {@code Error} of the application's saving code into an exception. Saving changes no state, so
  * the node can keep running.
+ *
+ * @param loader the context class loader of the capture, which the constructors of values that are read back may need
  */
-record GuardedWriter(StateWriter writer, NodeEnvironment environment) implements StateWriter {
+record GuardedWriter(
+        StateWriter writer,
+        NodeEnvironment environment,
+        @Nullable ClassLoader loader) implements StateWriter {
+    GuardedWriter(StateWriter writer, NodeEnvironment environment) {
+        this(writer, environment, Thread.currentThread().getContextClassLoader());
+    }
+
     /**
      * Calls {@code freeze} to capture the application's state for a snapshot, and returns the writer of that state, or
      * null if {@code freeze} returns null. An {@link Error} while capturing or writing is converted to an exception.
@@ -27,10 +36,15 @@ record GuardedWriter(StateWriter writer, NodeEnvironment environment) implements
 
     @Override
     public void write(OutputStream out) throws IOException {
+        Thread thread = Thread.currentThread();
+        ClassLoader outer = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader);
         try {
             writer.write(out);
         } catch (Error e) {
             throw notSaved(e, environment);
+        } finally {
+            thread.setContextClassLoader(outer);
         }
     }
 

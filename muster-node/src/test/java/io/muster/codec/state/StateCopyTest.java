@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.LargeMap;
 import io.muster.codec.Codecs;
 import io.muster.codec.CopyBudget;
 import io.muster.codec.StateFindings;
@@ -18,14 +19,17 @@ import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Wrappers;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -265,5 +269,54 @@ class StateCopyTest {
         long whole = WAREHOUSE.bytesHashedAtOnce(bean);
         assertTrue(budget.lease().capture(() -> WAREHOUSE.bytesHashedAtOnce(bean)) < whole / 5);
         assertEquals(whole, (long) new CopyBudget(1 << 20).lease().capture(() -> WAREHOUSE.bytesHashedAtOnce(bean)));
+    }
+
+    record Price(long cents) {
+        static final AtomicInteger READS = new AtomicInteger();
+
+        @Override
+        public long cents() {
+            READS.incrementAndGet();
+            return cents;
+        }
+    }
+
+    static class Shop {
+        Map<Integer, Price> prices = Map.of();
+    }
+
+    static final class Outlet extends Shop {
+        List<String> brands = List.of();
+    }
+
+    static final class Chain {
+        final List<Shop> shops = new ArrayList<>();
+    }
+
+    @Test
+    void aSharedLargeMapIsHashedOnce() {
+        Chain chain = new Chain();
+        Shop shop = new Shop();
+        shop.prices = new LargeMap<>();
+        IntStream.range(0, 2_000).forEach(i -> shop.prices.put(i, new Price(i)));
+        chain.shops.addAll(Collections.nCopies(100, shop));
+        ObjectState fields = fields(Chain.class);
+        long expected = fields.digest(chain);
+        LongSupplier later = budget.lease().capture(() -> fields.freezeDigest(chain));
+        Price.READS.set(0);
+        assertEquals(expected, later.getAsLong());
+        assertEquals(2_000, Price.READS.get());
+    }
+
+    @Test
+    void eachRecordedReferenceToALargeListCountsAgainstTheBudget() {
+        Chain chain = new Chain();
+        List<LiveState> live = List.of(fields(Chain.class).of(chain));
+        Outlet outlet = new Outlet();
+        outlet.brands = new ArrayList<>(Collections.nCopies(10_000, "b"));
+        chain.shops.addAll(Collections.nCopies(100, outlet));
+        Frozen frozen = new CopyBudget(1 << 20, 0).lease().capture(() -> freeze(live));
+        assertFalse(isCopy(frozen));
+        assertArrayEquals(bytes(frozen), bytes(copy(live)));
     }
 }
