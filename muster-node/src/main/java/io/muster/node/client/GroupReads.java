@@ -102,9 +102,9 @@ public final class GroupReads {
         private boolean ends;
         private long until;
 
-        Reading(ReadOptions options, long seen, Supplier<T> query) {
+        Reading(ReadOptions options, long seen, Supplier<T> query, long began) {
             this.level = options.level();
-            this.deadline = environment.nanoTime() + options.timeout().toNanos();
+            this.deadline = began + options.timeout().toNanos();
             this.maxNanos = options.maxStaleness().map(Duration::toNanos).orElse(0L);
             this.options = options;
             this.seen = seen;
@@ -275,7 +275,8 @@ public final class GroupReads {
                 // A release switch has begun or ended meanwhile, so pass the read to the router.
             }
         }
-        return SessionGroup.route(remote, options, seen, query, () -> readLocally(options, seen, query));
+        long began = environment.nanoTime();
+        return SessionGroup.route(remote, options, seen, query, () -> readLocally(options, seen, query, began));
     }
 
     /** Sets where reads go while this node does not serve the state. Must be called before the first read. */
@@ -289,11 +290,15 @@ public final class GroupReads {
      * @throws NoLocalStateException if this node does not serve the state now
      */
     public <T extends @Nullable Object> T readLocally(ReadOptions options, long seen, Supplier<T> query) {
+        return readLocally(options, seen, query, environment.nanoTime());
+    }
+
+    private <T extends @Nullable Object> T readLocally(ReadOptions options, long seen, Supplier<T> query, long began) {
         // Rejected even if this read would not block now, because a command must fail in the same way on every replica.
         if (options.level() != Consistency.LOCAL) {
             LockedSection.forbid("a read above LOCAL");
         }
-        Reading<T> reading = new Reading<>(options, seen, query);
+        Reading<T> reading = new Reading<>(options, seen, query, began);
         while (true) {
             try {
                 while (!reading.mayRead()) {
@@ -383,7 +388,7 @@ public final class GroupReads {
      * of the result.
      */
     <T extends @Nullable Object> CompletableFuture<T> readAsync(ReadOptions options, long seen, Supplier<T> query) {
-        Reading<T> reading = new Reading<>(options, seen, query);
+        Reading<T> reading = new Reading<>(options, seen, query, environment.nanoTime());
         return LockedSection.start(environment, () -> {
             CompletableFuture<T> result = new CompletableFuture<>();
             ReadRouter remote = router;

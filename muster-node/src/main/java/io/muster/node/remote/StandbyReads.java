@@ -107,6 +107,11 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
         throw group.unanswered(options, seen, reason);
     }
 
+    /** Rejects a read from within a command or query, as a replica that reads its own state does. */
+    public static void forbidReentry() {
+        LockedSection.forbid("a read above LOCAL");
+    }
+
     /**
      * Tries a read on {@code nodes} in turn. Falls back to {@code local} if a node cannot answer the read as this node
      * would, or once {@code nodes} is empty.
@@ -118,7 +123,7 @@ public record StandbyReads(RemoteGroup group, BooleanSupplier ended) implements 
             PortableQuery<T> query,
             LongConsumer onIndex,
             Supplier<T> local) {
-        LockedSection.forbid("a read above LOCAL");
+        forbidReentry();
         long deadline = group.host().nanoTime() + options.timeout().toNanos();
         Calls calls = new Calls(options, seen, deadline);
         int attempt = 0;

@@ -47,6 +47,8 @@ public final class BoundedReads {
 
     <T extends @Nullable Object> T read(
             ReadOptions options, long seen, Supplier<T> query, LongConsumer onIndex, Supplier<T> local) {
+        // A command must fail in the same way on every replica, and the reads that hold the slots may wait for it.
+        StandbyReads.forbidReentry();
         long deadline = host.nanoTime() + options.timeout().toNanos();
         Supplier<T> here = () -> {
             acquire(kept, options, seen, deadline);

@@ -27,12 +27,14 @@ import io.muster.raft.Payload;
 import io.muster.read.ReadOptions;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -252,5 +254,22 @@ class GroupReadsTest {
                 assertThrows(CompletionException.class, never::join).getCause());
         assertInstanceOf(StaleReadException.class, late);
         assertEquals(9, late.index());
+    }
+
+    @Test
+    void aReadThatTheRouterHandsBackKeepsItsDeadline() {
+        Runnable delay = () -> groupContext.now += 600 * MILLI;
+        reads.routeWith((ReadRouter) Proxy.newProxyInstance(
+                ReadRouter.class.getClassLoader(), new Class<?>[] {ReadRouter.class}, (self, method, arguments) -> {
+                    if (!method.getName().equals("read")) {
+                        return true;
+                    }
+                    delay.run();
+                    return ((Supplier<?>) arguments[4]).get();
+                }));
+        ReadOptions options = ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT);
+        assertEquals(0, read(options));
+        before.add(delay);
+        assertThrows(ReadTimeoutException.class, () -> read(options));
     }
 }

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.Consistency;
 import io.muster.Host;
 import io.muster.ReadTimeoutException;
+import io.muster.ReentrantCallException;
 import io.muster.Requests;
 import io.muster.codec.msgpack.Packer;
+import io.muster.node.call.LockedSection;
 import io.muster.node.remote.RemoteGroup;
 import io.muster.node.remote.StandbyReads;
 import io.muster.read.ReadOptions;
@@ -147,5 +149,17 @@ class BoundedReadsTest {
         }
         begin(1, true);
         assertEquals(5, finish());
+    }
+
+    @Test
+    void aReadFromACommandIsRejectedBeforeItWaits() throws Exception {
+        begin(4, true);
+        LockedSection command = LockedSection.enter();
+        try {
+            assertThrows(ReentrantCallException.class, () -> read(true, Duration.ZERO));
+        } finally {
+            command.leave();
+        }
+        assertEquals(4, finish());
     }
 }
