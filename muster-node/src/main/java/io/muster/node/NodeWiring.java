@@ -59,6 +59,7 @@ import io.muster.node.voiding.FailedWrites;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
 import io.muster.transport.Transport;
+import io.muster.wire.NodeKey;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
@@ -345,6 +346,7 @@ final class NodeWiring {
                     shared.metrics,
                     () -> log.stats().bytes(),
                     applyProgress);
+            scheduler.identify(NodeKey.of(config.node().id()));
             return new Applier(
                     inbox.events(),
                     shared.metrics,

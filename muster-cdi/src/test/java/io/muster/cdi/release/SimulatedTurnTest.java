@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.logging.Filter;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -163,6 +164,26 @@ class SimulatedTurnTest {
                 .start()) {
             round(sim, LARGE, sim.ids());
             assertEquals(List.of(), warnings);
+        }
+    }
+
+    @Test
+    void replicasThatCopySaveAtDifferentEntriesAndEquallyOften() {
+        try (SimNodes sim = SimNodes.builder(1)
+                .nodes(3)
+                .groups(id -> Map.of(GROUP, TypedStateMachine.of(new Library())))
+                .property("muster.snapshot.entries", "9")
+                .start()) {
+            Group group = sim.node(sim.leader(GROUP)).group(GROUP);
+            List<Long> totals = new ArrayList<>();
+            for (int i = 0; i <= 45; i++) {
+                sim.await(group.writeAsync(new Open(i == 0 ? 1000 : 0), Duration.ofSeconds(10)));
+                sim.runFor(Duration.ofMillis(200));
+                totals.add(
+                        sim.ids().stream().mapToLong(id -> snapshots(sim, id)).sum());
+            }
+            IntStream.range(27, 45).forEach(i -> assertTrue(totals.get(i + 1) - totals.get(i) <= 1, totals::toString));
+            assertEquals(6, totals.get(45) - totals.get(27));
         }
     }
 

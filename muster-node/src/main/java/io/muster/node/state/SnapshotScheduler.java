@@ -85,6 +85,7 @@ public final class SnapshotScheduler {
         private boolean reserved;
 
         private final IdleSnapshot idle = new IdleSnapshot();
+        private final SnapshotPhase phase = new SnapshotPhase();
         /**
          * The number of bytes that all groups together had written to the log when this group took its last snapshot.
          */
@@ -126,6 +127,7 @@ public final class SnapshotScheduler {
     private record Gone(int group, Runnable then) {}
 
     private final SnapshotStore store;
+    private long self;
     private final MusterConfig.Snapshots config;
     private final Mailbox<SnapshotTask> snapshotWorker;
     private final Mailbox<LoopEvent> loop;
@@ -170,6 +172,11 @@ public final class SnapshotScheduler {
         this.metrics = metrics;
         this.logged = logged;
         this.applyProgress = applyProgress;
+    }
+
+    /** Sets this node's key, which decides its {@link SnapshotPhase}. Call it before the applier starts. */
+    public void identify(long key) {
+        self = key;
     }
 
     /** Returns the configured time between periodic snapshots of a group, in nanoseconds. */
@@ -220,8 +227,11 @@ public final class SnapshotScheduler {
                 && due.state.group().startsWith("muster-shard-")) {
             return false;
         }
-        boolean outgrown = due.bytes >= Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
-        return due.bytes >= config.bytes() || (outgrown && !due.state.none()) || due.entries >= config.entries();
+        double share = due.phase.share(due.progress.size);
+        boolean outgrown = due.bytes >= share * Math.max(RATIO_BYTES_MIN, config.logRatio() * due.progress.size);
+        return due.bytes >= share * config.bytes()
+                || (outgrown && !due.state.none())
+                || due.entries >= share * config.entries();
     }
 
     /**
@@ -384,9 +394,13 @@ public final class SnapshotScheduler {
         long began = applyProgress.recordProgress();
         DivergenceDetector detector = due.state.detector();
         String older = null;
+
+        boolean counted = !due.forced && large(due);
+        long size = due.progress.size;
         if (detector != null) {
             Payload members = due.state.members();
             older = members.size() == 0 ? null : detector.currentMembers().older(Membership.decode(members));
+
             due.progress.listener = detector.snapshots()::onSnapshot;
         }
         try (StateFindings findings = StateFindings.ofSnapshot(older)) {
@@ -407,6 +421,8 @@ public final class SnapshotScheduler {
             if (field != null) {
                 turn.onPaused(due.state.group(), field, held.getAsLong());
             }
+            // Replicas that may take turns stay together, so that leadership moves once in a round.
+            due.phase.begin(counted, size, field == null ? SnapshotPhase.position(self, due.state.members()) : 0);
             if (detector != null) {
                 detector.snapshots().onCapture(findings);
             }
