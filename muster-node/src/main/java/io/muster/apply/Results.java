@@ -63,9 +63,12 @@ final class Results<T> {
         if (size == numbers.length) {
             grow();
         }
-        for (int at = size; at > rank; at--) {
-            numbers[slot(at)] = numbers[slot(at - 1)];
-            results[slot(at)] = results[slot(at - 1)];
+        // Under overload, a command can arrive thousands of places late. Each step moves a run that does not wrap.
+        for (int at = size; at > rank; ) {
+            int count = Math.clamp(slot(at), 1, at - rank);
+            at -= count;
+            System.arraycopy(numbers, slot(at), numbers, slot(at + 1), count);
+            System.arraycopy(results, slot(at), results, slot(at + 1), count);
         }
         numbers[slot(rank)] = number;
         results[slot(rank)] = result;

@@ -7,6 +7,7 @@ import io.muster.OverloadedException;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.UnqueuedLock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -35,6 +36,25 @@ public final class CallLimiter {
     private final Condition capacityFreed = lock.newCondition();
     private volatile @Nullable Function<@Nullable CommandId, MusterException> shut;
 
+    /**
+     * Whether a caller waits for bytes. A smaller call behind it may fit, so all must be woken. Guarded by the lock.
+     */
+    private boolean awaitsBytes;
+
+    /**
+     * The result of an attempt. It is no exception, because a stack trace for each attempt would deepen an overload.
+     */
+    private enum Admission {
+        ADMITTED,
+        SHUT,
+        NO_BYTES,
+        NO_SLOT;
+
+        boolean isOverload() {
+            return this == NO_BYTES || this == NO_SLOT;
+        }
+    }
+
     public CallLimiter(MusterConfig.Limits limits, NodeEnvironment environment) {
         this.environment = environment;
         this.callsMax = limits.queue();
@@ -49,7 +69,7 @@ public final class CallLimiter {
      *     which to fail the call
      */
     public @Nullable MusterException enter(int size, @Nullable CommandId id) {
-        MusterException refusal = ask(size, id);
+        MusterException refusal = refusal(ask(size), id);
         if (refusal instanceof OverloadedException) {
             refused.incrementAndGet();
             // The refused call may briefly have reserved bytes that a waiting caller needs.
@@ -72,32 +92,34 @@ public final class CallLimiter {
         if (!waits) {
             return enter(size, id);
         }
-        MusterException refusal = ask(size, id);
-        if (refusal instanceof OverloadedException) {
-            refusal = waiting.incrementAndGet() > callsMax ? refusal : await(size, id, deadline);
+        Admission admission = ask(size);
+        if (admission.isOverload()) {
+            admission = waiting.incrementAndGet() > callsMax ? admission : await(size, deadline);
             waiting.decrementAndGet();
         }
+        MusterException refusal = refusal(admission, id);
         if (refusal instanceof OverloadedException) {
             refused.incrementAndGet();
         }
         return refusal;
     }
 
-    private @Nullable MusterException await(int size, @Nullable CommandId id, long deadline) {
+    private Admission await(int size, long deadline) {
         lock.lock();
         try {
             while (true) {
                 // No signal is lost: a finishing call frees its capacity before it checks for waiters.
-                MusterException refusal = ask(size, id);
+                Admission admission = ask(size);
                 long left = deadline - environment.nanoTime();
-                if (!(refusal instanceof OverloadedException) || left <= 0) {
-                    return refusal;
+                if (!admission.isOverload() || left <= 0) {
+                    return admission;
                 }
+                awaitsBytes |= admission == Admission.NO_BYTES;
                 try {
                     left = environment.await(lock, capacityFreed, left);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    return refusal;
+                    return admission;
                 }
             }
         } finally {
@@ -107,19 +129,27 @@ public final class CallLimiter {
         }
     }
 
-    private @Nullable MusterException ask(int size, @Nullable CommandId id) {
-        Function<@Nullable CommandId, MusterException> why = shut;
-        if (why != null) {
-            return why.apply(id);
+    private @Nullable MusterException refusal(Admission admission, @Nullable CommandId id) {
+        return switch (admission) {
+            case ADMITTED -> null;
+            case SHUT -> Objects.requireNonNull(shut).apply(id);
+            case NO_BYTES -> new OverloadedException("muster.limits.inflight-bytes=" + bytesMax, RETRY_AFTER, id);
+            case NO_SLOT -> new OverloadedException("muster.limits.queue=" + callsMax, RETRY_AFTER, id);
+        };
+    }
+
+    private Admission ask(int size) {
+        if (shut != null) {
+            return Admission.SHUT;
         }
         if (!take(bytes, size, bytesMax)) {
-            return new OverloadedException("muster.limits.inflight-bytes=" + bytesMax, RETRY_AFTER, id);
+            return Admission.NO_BYTES;
         }
         if (!take(calls, 1, callsMax)) {
             bytes.addAndGet(-size);
-            return new OverloadedException("muster.limits.queue=" + callsMax, RETRY_AFTER, id);
+            return Admission.NO_SLOT;
         }
-        return null;
+        return Admission.ADMITTED;
     }
 
     /**
@@ -148,7 +178,12 @@ public final class CallLimiter {
         if (waiting.get() > 0) {
             lock.lock();
             try {
-                capacityFreed.signalAll();
+                if (awaitsBytes) {
+                    awaitsBytes = false;
+                    capacityFreed.signalAll();
+                } else {
+                    capacityFreed.signal();
+                }
             } finally {
                 lock.unlock();
             }

@@ -3,6 +3,7 @@ package io.muster.node.call;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterStatus.Phase;
 import io.muster.CommandId;
@@ -13,12 +14,15 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Await;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +101,50 @@ class CallLimiterTest {
         assertEquals(0, limiter.waiting());
         limiter.leave(10);
         assertNull(limiter.enter(10, ID, soon()));
+    }
+
+    private static CallLimiter counting(int queue, long bytes, AtomicInteger sleeps) {
+        NodeEnvironment environment = (NodeEnvironment) Proxy.newProxyInstance(
+                NodeEnvironment.class.getClassLoader(),
+                new Class<?>[] {NodeEnvironment.class},
+                (proxy, method, arguments) -> {
+                    sleeps.addAndGet(method.getName().equals("await") ? 1 : 0);
+                    return method.invoke(NodeEnvironment.REAL, arguments);
+                });
+        return new CallLimiter(
+                new MusterConfig.Limits(1 << 20, 2 << 20, bytes, queue, true, 10, 10, Duration.ofSeconds(5)),
+                environment);
+    }
+
+    @Test
+    void aFreeSlotDoesNotWakeEveryWaitingCaller() {
+        AtomicInteger sleeps = new AtomicInteger();
+        CallLimiter limiter = counting(40, 1000, sleeps);
+        IntStream.range(0, 40).forEach(i -> assertNull(limiter.enter(1, ID)));
+        var waiters = IntStream.range(0, 40).mapToObj(i -> waiter(limiter, 1)).toList();
+        Await.until("all wait", () -> sleeps.get() >= 40);
+        for (int i = 0; i < 40; i++) {
+            limiter.leave(1);
+            Await.until("the slot is taken", () -> limiter.calls() == 40);
+        }
+        waiters.forEach(waiter -> assertEquals(Optional.empty(), waiter.join()));
+        assertTrue(sleeps.get() <= 3 * 40, sleeps::toString);
+    }
+
+    @Test
+    void aSmallCallPassesALargeOneThatWaitsForBytes() {
+        AtomicInteger sleeps = new AtomicInteger();
+        CallLimiter limiter = counting(10, 100, sleeps);
+        assertNull(limiter.enter(90, ID));
+        assertNull(limiter.enter(10, ID));
+        var large = waiter(limiter, 50);
+        Await.until("it waits", () -> sleeps.get() >= 1);
+        var small = waiter(limiter, 10);
+        Await.until("both wait", () -> sleeps.get() >= 2);
+        limiter.leave(10);
+        assertEquals(Optional.empty(), small.orTimeout(10, TimeUnit.SECONDS).join());
+        limiter.leave(90);
+        assertEquals(Optional.empty(), large.join());
     }
 
     @Test
