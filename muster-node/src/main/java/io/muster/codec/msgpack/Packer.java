@@ -38,6 +38,9 @@ public final class Packer {
     /** The buffer size for reading or writing a stream. */
     public static final int STREAM_BUFFER = 64 << 10;
 
+    /** The length from which a temporary array costs less than encoding a string character by character. */
+    private static final int BULK_CHARS_MIN = 48;
+
     private static final VarHandle SHORT = view(short[].class);
     private static final VarHandle INT = view(int[].class);
     private static final VarHandle LONG = view(long[].class);
@@ -400,10 +403,11 @@ public final class Packer {
     /** Writes a string as UTF-8. Rejects a lone surrogate, which would not decode to the same string. */
     public void string(String value) {
         int chars = value.length();
-        if (chars <= 0xff && chars + 2 <= buffer.length - size && putAscii(value, chars)) {
+        byte[] encoded = chars >= BULK_CHARS_MIN && chars <= STREAM_BUFFER ? Utf8.encodeInBulk(value) : null;
+        if (encoded == null && chars <= 0xff && chars + 2 <= buffer.length - size && putAscii(value, chars)) {
             return;
         }
-        int bytes = Utf8.length(value);
+        int bytes = encoded == null ? Utf8.length(value) : encoded.length;
         if (bytes <= 31) {
             put(0xa0 | bytes);
         } else if (bytes <= 0xff) {
@@ -414,7 +418,10 @@ public final class Packer {
             head32(0xdb, bytes);
         }
         ensure(bytes);
-        if (bytes == chars) {
+        if (encoded != null) {
+            System.arraycopy(encoded, 0, buffer, size, bytes);
+            size += bytes;
+        } else if (bytes == chars) {
             for (int i = 0; i < chars; i++) {
                 buffer[size + i] = (byte) value.charAt(i);
             }

@@ -235,6 +235,17 @@ public final class Unpacker {
         return false;
     }
 
+    /** Like {@link #skips}, for the first of several encodings that matches. */
+    public boolean skipsAny(byte[][] encodings) {
+        int first = has(1) ? bytes[at] : Integer.MAX_VALUE;
+        for (byte[] each : encodings) {
+            if (each[0] == first && skips(each)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Returns the MessagePack type of the value that starts {@code offset} bytes after the current position, without
      * consuming anything.
@@ -324,10 +335,8 @@ public final class Unpacker {
         need(length);
         int from = at;
         at += length;
-        for (int i = from; i < at; i++) {
-            if (bytes[i] < 0) {
-                return Utf8.decode(bytes, from, length, origin + from);
-            }
+        if (!Utf8.isAscii(bytes, from, at)) {
+            return Utf8.decode(bytes, from, length, origin + from);
         }
         return length == 0 ? "" : new String(bytes, from, length, StandardCharsets.ISO_8859_1);
     }

@@ -1,12 +1,46 @@
 package io.muster.codec.msgpack;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Converts between strings and UTF-8, and rejects what would not convert back. */
 final class Utf8 {
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long HIGH_BITS = 0x8080808080808080L;
+    private static final long LOW_BITS = 0x0101010101010101L;
+
     private Utf8() {}
+
+    static boolean isAscii(byte[] bytes, int from, int to) {
+        long bits = 0;
+        int i = from;
+        for (; i <= to - Long.BYTES; i += Long.BYTES) {
+            bits |= (long) LONG.get(bytes, i);
+        }
+        for (; i < to; i++) {
+            bits |= bytes[i];
+        }
+        return (bits & HIGH_BITS) == 0;
+    }
+
+    /**
+     * Encodes a string of at least eight characters with the JDK, which takes many in a step. Returns null if the
+     * result has a question mark, which may stand for a lone surrogate.
+     */
+    static byte @Nullable [] encodeInBulk(String value) {
+        byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+        long zeros = 0;
+        for (int i = 0; i < bytes.length; i += Long.BYTES) {
+            long word = (long) LONG.get(bytes, Math.min(i, bytes.length - Long.BYTES)) ^ ('?' * LOW_BITS);
+            zeros |= (word - LOW_BITS) & ~word;
+        }
+        return (zeros & HIGH_BITS) == 0 ? bytes : null;
+    }
 
     /** Encodes a string that {@link #length} has accepted, and returns the offset after its last byte. */
     static int encode(String value, byte[] buffer, int offset) {

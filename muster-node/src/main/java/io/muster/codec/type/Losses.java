@@ -204,12 +204,7 @@ public final class Losses implements AutoCloseable {
 
     /** Skips the next value if it is zero, null or empty, and returns whether it was. */
     public static boolean skipsEmpty(Unpacker in) {
-        for (byte[] empty : EMPTY) {
-            if (in.skips(empty)) {
-                return true;
-            }
-        }
-        return false;
+        return in.skipsAny(EMPTY);
     }
 
     /** Records a loss on the current thread. Does nothing if no instance is open. */
