@@ -93,7 +93,7 @@ public final class LatencyChart {
             }
             String title = series.entrant.title();
             svg.append(series.mark(x, 16)).append(text(x + 10, 20, "start", title));
-            x += 32 + 6 * title.length();
+            x += 32 + 7 * title.length();
         }
         for (int i = 0; i < loads.size(); i++) {
             Load load = loads.get(i);
