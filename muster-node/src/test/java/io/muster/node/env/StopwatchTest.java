@@ -3,6 +3,7 @@ package io.muster.node.env;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.node.fixture.Await;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -25,9 +26,14 @@ class StopwatchTest {
     }
 
     @Test
-    void sleepCounts() throws InterruptedException {
+    void aWaitForAnotherThreadCounts() throws InterruptedException {
         LongSupplier watch = NodeEnvironment.REAL.stopwatch();
-        Thread.sleep(30);
-        assertTrue(watch.getAsLong() >= 25_000_000);
+        long began = System.nanoTime();
+        Thread self = Thread.currentThread();
+        Thread.ofPlatform()
+                .start(() -> Await.until("the test waits", () -> self.getState() == Thread.State.WAITING))
+                .join();
+        long waited = System.nanoTime() - began;
+        assertTrue(watch.getAsLong() >= waited);
     }
 }
