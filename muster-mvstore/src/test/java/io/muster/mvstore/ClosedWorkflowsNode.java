@@ -44,6 +44,9 @@ final class ClosedWorkflowsNode {
                         .dataDirectory(directory)
                         .property("muster.write.timeout", "5m")
                         .property("muster.read.timeout", "5m")
+
+                        // The default leaves most of a small heap to the application and to keys.
+                        .property("muster.shard.max-bytes", "32MiB")
                         .property("muster.workflow.store", "mvstore"),
                 Service.WORKFLOWS);
         Receipt.register(services);
