@@ -2,7 +2,9 @@ package io.muster.apply;
 
 import io.muster.codec.msgpack.Unpacker;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * The secret from which the random values of a group's writes derive. It is part of the replicated state.
@@ -19,8 +21,10 @@ record GroupSecret(long term, byte[] bytes) {
      */
     static final long WORK_MARK = 0x6D75_7374_6572_0005L;
 
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     static boolean allowsWork(byte[] secret) {
-        return secret.length >= Long.BYTES && ByteBuffer.wrap(secret).getLong(secret.length - Long.BYTES) == WORK_MARK;
+        return secret.length >= Long.BYTES && (long) LONG.get(secret, secret.length - Long.BYTES) == WORK_MARK;
     }
 
     static GroupSecret read(Unpacker in) {

@@ -141,7 +141,7 @@ final class Sessions {
 
     /** Returns whether a command's session is open and has never had a result for it. Changes nothing. */
     boolean awaits(CommandId id) {
-        Session session = open.get(id.session());
+        Session session = find(id.session());
         return session != null && session.find(id.sequence()) == null && !session.forgot(id.sequence());
     }
 
@@ -151,12 +151,16 @@ final class Sessions {
      */
     @Nullable
     Session active(long id, long now) {
-        Session session = lastActive != null && lastActive.id == id ? lastActive : open.get(id);
+        Session session = find(id);
         lastActive = session;
         if (session != null) {
             touch(session, now);
         }
         return session;
+    }
+
+    private @Nullable Session find(long id) {
+        return lastActive != null && lastActive.id == id ? lastActive : open.get(id);
     }
 
     private static void touch(Session session, long now) {

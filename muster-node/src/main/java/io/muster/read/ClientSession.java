@@ -36,7 +36,8 @@ public interface ClientSession {
      * @param group name of the group
      */
     default long index(String group) {
-        return token(group).map(SessionToken::index).orElse(0L);
+        SessionToken token = token(group).orElse(null);
+        return token == null ? 0 : token.index();
     }
 
     /**

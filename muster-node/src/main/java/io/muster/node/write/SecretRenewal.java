@@ -77,13 +77,16 @@ public record SecretRenewal(
     private @Nullable String memberBelow(int level, boolean trustsAbsent) {
         PeerRegistry peers = node.peerAdmission().peerRegistry();
         for (Membership.Member member : members.get().members()) {
+            if (member.key() == node.self()) {
+                continue;
+            }
             HandshakeInfo shown = peers.of(member.key());
             boolean older = shown == null
                     ? !trustsAbsent
                             && (peers.directoryId(member.key()) != 0
                                     || MemberInfo.of(member).directoryId() != 0)
                     : shown.level() < level;
-            if (older && member.key() != node.self()) {
+            if (older) {
                 return MemberInfo.of(member).id();
             }
         }

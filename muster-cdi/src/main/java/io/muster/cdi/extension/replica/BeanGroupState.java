@@ -13,7 +13,6 @@ import io.muster.release.CodeOutline;
 import io.muster.release.FirstState;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +120,9 @@ final class BeanGroupState {
 
     /** Saves and reads back the fields as a snapshot does, without an output and without the beans' own methods. */
     void checkFields() {
-        Packer out = new Packer(OutputStream.nullOutputStream());
+        // A stream's buffer would be most of what the check of a small state allocates.
+        Packer out = Packer.exploring(this);
+        out.attach(null);
         out.readBack(true);
         List<LiveState> fields = states.values().stream().map(BeanState::fields).toList();
         LiveState.Survey survey = LiveState.forSnapshot(fields);
