@@ -65,7 +65,8 @@ public final class MusterCli extends ClusterVerbs {
                 args));
     }
 
-    static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
+    /** Returns the command with all its verbs. */
+    static CommandLine commandLine(Map<String, String> environment, PrintWriter out, PrintWriter err) {
         MusterCli cli = new MusterCli(environment, out, err);
         CommandLine line = new CommandLine(cli);
         BeanVerbs beans = new BeanVerbs(cli);
@@ -97,6 +98,12 @@ public final class MusterCli extends ClusterVerbs {
                 .version("muster "
                         + Objects.requireNonNullElse(
                                 MusterCli.class.getPackage().getImplementationVersion(), "(unpackaged)"));
+        return line;
+    }
+
+    static int run(Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
+        CommandLine line = commandLine(environment, out, err);
+        MusterCli cli = line.getCommand();
         try {
             return line.setOut(out)
                     .setErr(err)

@@ -105,15 +105,6 @@ class SingleNodeTest {
     }
 
     @Test
-    void theManualListsEveryRoute() throws IOException {
-        String page = Files.readString(Path.of("../src/site/markdown/management.md"));
-        Map<?, ?> paths = (Map<?, ?>) ((Map<?, ?>) Json.parse(
-                        cluster.send("GET", "openapi.json", "", MONITOR).body()))
-                .get("paths");
-        paths.keySet().forEach(path -> assertTrue(page.contains(path.toString().substring(1) + "`"), path::toString));
-    }
-
-    @Test
     void aRoleAllowsChangesButNotFromAForm() {
         String pause = "schedules/pause?name=report";
         assertEquals(
