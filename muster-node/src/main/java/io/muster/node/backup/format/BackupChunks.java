@@ -15,7 +15,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** Compresses and encrypts the chunks of one backup, or reverses that. The number of a chunk is its nonce. */
+/**
+ * Compresses and encrypts the chunks of one backup, or reverses that.
+ *
+ * <p>Each snapshot is cut into chunks of 64 KiB. A chunk is compressed with zlib, encrypted with AES-256-GCM, and
+ * stored behind its length (4). The AES key is the HMAC-SHA256 of the manifest under the configured key. The nonce is
+ * the chunk's number in the backup, from 1 (8), and four zeros.
+ */
 final class BackupChunks {
     static final int BYTES = 64 << 10;
     private static final int TAG_BYTES = 16;
