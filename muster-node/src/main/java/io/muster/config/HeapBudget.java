@@ -108,6 +108,11 @@ public final class HeapBudget {
     /**
      * Returns whether work beyond a share is refused. In a cluster that began without this budget the shares only
      * evict, because its applications may rely on the earlier limits.
+     *
+     * <p>Until {@code muster.limits.heap} is set there, topics lose only handled messages to their share, and no
+     * idempotency key is dropped within its window. A shard's share bounds only its finished work, and only once all
+     * members have this budget. That bound grows to five times the size of the failures, so that they keep their
+     * extended retention.
      */
     public boolean isEnforced() {
         return enforced;

@@ -6,6 +6,8 @@ import java.util.Map;
  * Carries values of the calling thread, such as a tenant or entries of a logging context, to the workflows, activities
  * and entities that it calls. Muster finds carriers through {@link java.util.ServiceLoader} and as CDI beans. The
  * values are stored in the log, so they must hold no secrets. Implementations are thread-safe.
+ *
+ * <p>Without CDI, you can also call {@code Services.addContextCarrier}.
  */
 public interface ContextCarrier {
     /**

@@ -44,7 +44,7 @@ public interface ReplicatedCollections {
         throw new UnsupportedOperationException(getClass().getName() + " has no multimaps");
     }
 
-    /** Returns a source of ordered ids. */
+    /** Returns a source of ordered ids. All names draw from the same source. */
     default IdSequence idSequence(String name) {
         throw new UnsupportedOperationException(getClass().getName() + " has no id sequences");
     }
@@ -80,6 +80,8 @@ public interface ReplicatedCollections {
      * must have all these claims. The restriction is stored, and outlasts the content of the collection.
      *
      * <p>This guards against mistakes and keeps nothing secret: every member still stores a replica.
+     *
+     * <p>A {@code LOCAL} read follows the restrictions that its replica has applied.
      *
      * @param name the name of the collection
      * @param claim the name of the claim, 1 to 255 characters

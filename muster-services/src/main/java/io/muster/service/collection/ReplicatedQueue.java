@@ -32,7 +32,7 @@ public interface ReplicatedQueue<E> extends ReplicatedObject<ReplicatedQueue<E>>
         /** Returns a fencing token, which is larger than that of every earlier delivery, also after a restore. */
         long token();
 
-        /** Removes the element from the queue. */
+        /** Removes the element from the queue. A repeated call returns false if the first took effect. */
         boolean acknowledge();
 
         /** Returns the element to its place now. */

@@ -24,6 +24,9 @@ public interface Held extends AutoCloseable {
      *
      * <p>If the permit was taken or is closed inside a JTA transaction or an SQL step, it is released only when that
      * transaction has completed. Until then, the same transaction can take it again without waiting.
+     *
+     * <p>If the transaction was marked for rollback before its first use of a lock, the permit may be released at once,
+     * because nothing can commit.
      */
     @Override
     void close();

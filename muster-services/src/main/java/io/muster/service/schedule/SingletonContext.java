@@ -12,7 +12,7 @@ public interface SingletonContext {
 
     /**
      * Returns whether the code should end. After the loss of the lease its thread is interrupted at once. At an orderly
-     * stop it has 15 seconds, during which no other node starts it.
+     * stop it has {@code muster.shutdown.grace}, during which no other node starts it.
      *
      * @return true once the lease is lost, the node stops or the registration is closed
      */
