@@ -22,7 +22,8 @@ public enum Consistency {
     SESSION,
     /**
      * Sees a state no older than a given bound. Costs a round trip only if this node's state is not known to be that
-     * recent.
+     * recent. The node measures the age on its own clock from the time at which it asked the leader, so a delayed
+     * message can only make the state appear older.
      */
     BOUNDED,
     /** Sees the state currently applied on this node. Works without a quorum. */

@@ -19,8 +19,9 @@ import java.lang.annotation.Target;
  * <p>On any bean it gives up the stored name of a consumer, schedule, job or other work that the build replaces, as in
  * {@code @Dropped("Billing.charge")}.
  *
- * <p>Without it, a removal causes a warning. A removal together with an addition is refused, because it may
- * be a rename; see {@link Formerly}.
+ * <p>Without it, removing a field that holds values stops the rollout of a replicated bean. The services, and a cluster
+ * without releases, discard the values with a warning. Such a cluster refuses a removal together with an addition,
+ * because it may be a rename; see {@link Formerly}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

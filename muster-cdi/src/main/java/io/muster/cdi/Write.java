@@ -28,7 +28,10 @@ public @interface Write {
      */
     String id() default "";
 
-    /** Earlier ids of this method, so that existing log entries can be replayed. */
+    /**
+     * Earlier ids of this method, so that existing log entries can be replayed. The method logs its new id once its
+     * release is active.
+     */
     String[] formerly() default {};
 
     /**
@@ -49,8 +52,9 @@ public @interface Write {
      * command. By default, changes made before an exception are kept.
      *
      * <p>Every replica encodes the whole state of these beans before each call, so the cost grows with the state, not
-     * with the change. Only the method that the caller invokes counts, not a nested write. Do not change this value on
-     * a method that has been called, because replaying its log entries would give another state.
+     * with the change. Only the method that the caller invokes counts, not a nested write. In a cluster without
+     * releases, do not change this value on a method that has been called, because replaying its log entries would give
+     * another state.
      */
     boolean rollback() default false;
 }

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 /**
  * What a class of an earlier version of Muster has added to a {@link ReleaseFingerprint}.
  *
+ * <p>The values are those of javac 25. The hashes of a version that another compiler has built may not be recognized.
+ *
  * @param length the size of its class file
  * @param tail the four bytes that, after zeros, give a file of that size the CRC-32C of the class file
  * @param named the classes of Muster in its signatures

@@ -8,6 +8,9 @@ import java.util.Optional;
  * A queue of keyed items that all nodes share, sorted by priority and then by arrival. Iteration ascends page by page
  * and is not a snapshot.
  *
+ * <p>If a newer build has extended the value type, a node of the older build polls with a read and a write. Such a poll
+ * may miss a concurrent change.
+ *
  * @param <K> the key type
  * @param <V> the value type
  */

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 /**
  * Reports where one calling method relies on sharing an object with a replicated bean: it changes what the plain bean
  * would have stored (problem 1134), or uses an argument that a write has filled in (1131).
+ *
+ * <p>1134 is an error if the caller drops the changed object, and a warning if it returns, reads or passes it on. 1131
+ * is an error if the caller reads the assigned field or returns the argument. It is a warning if the caller only
+ * prints, keeps or passes on the argument, or if the argument may have had that value already.
  */
 final class CopyCheck {
     /** Matches the operations that a caller may use only for their result. */
