@@ -107,6 +107,41 @@ class EveryCallTest {
         }
     }
 
+    static class Journal<T> {
+        final List<String> lines = new ArrayList<>();
+
+        @Write
+        public void add(T value) {
+            lines.add("inherited " + value);
+        }
+    }
+
+    /** Weld takes the bridge to the inherited method for a bridge to this overload, and does not override it. */
+    @MayIntercept
+    @Replicated
+    @Singleton
+    public static class Overloading extends Journal<Integer> {
+        @Write
+        public void add(String text) {
+            lines.add("own " + text);
+        }
+
+        public List<String> lines() {
+            return lines;
+        }
+    }
+
+    @Test
+    void anInheritedWriteThatTheContainerMissesIsReplicated() {
+        try (Sim sim = Sim.open(1, 3, Overloading.class)) {
+            sim.bean("n1", Overloading.class).add(1);
+            sim.bean("n1", Overloading.class).add("a");
+            assertEquals(
+                    List.of("inherited 1", "own a"),
+                    sim.bean("n2", Overloading.class).lines());
+        }
+    }
+
     @Test
     void aMethodThatIsNeitherWriteNorReadFails() throws Exception {
         try (Container container = Container.of(Names.class)) {

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods that a container's subclass of a bean does not override, although Muster must see their calls. Containers
- * miss bridges to inherited methods, such as those to a method of a package-private superclass.
+ * The methods that a container's subclass of a bean does not override, although Muster must see their calls. Weld 5
+ * and 6 miss the bridge to a generic method of a package-private superclass if the bean overloads that method.
  */
 public final class InterceptionGaps {
     private final Class<?> bean;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The subclasses stand for those of a container, because the Weld of these tests overrides every bridge. */
+/** The subclasses stand for those of a container. {@code EveryCallTest} has a bridge that Weld itself misses. */
 class InterceptionGapsTest {
     static class Hidden {
         List<String> seen = new ArrayList<>();
