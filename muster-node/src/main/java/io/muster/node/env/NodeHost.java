@@ -28,7 +28,7 @@ public final class NodeHost implements Host {
     private final @Nullable ClassLoader classLoader;
     private final ContainerContext context;
     private final Runnable beforeWait;
-    private final ServiceTime serviceTime;
+    private final GroupTimes groupTimes;
     private final SystemTasks system = new OwnTasks();
     private final AtomicInteger acceptances = new AtomicInteger();
     private volatile TrustedClock trusted;
@@ -50,7 +50,7 @@ public final class NodeHost implements Host {
         this.classLoader = classLoader;
         this.beforeWait = beforeWait;
         this.trusted = new TrustedClock(environment, Duration.ZERO, Duration.ZERO);
-        this.serviceTime = new ServiceTime(() -> Instant.ofEpochMilli(trusted.agreed()), environment::nanoTime);
+        this.groupTimes = new GroupTimes(() -> Instant.ofEpochMilli(trusted.agreed()), environment::nanoTime);
     }
 
     /** Replaces the plain wall clock by the one with which this node stamps entries. */
@@ -58,8 +58,8 @@ public final class NodeHost implements Host {
         trusted = clock;
     }
 
-    public ServiceTime serviceTime() {
-        return serviceTime;
+    public GroupTimes groupTimes() {
+        return groupTimes;
     }
 
     @Override
@@ -135,7 +135,7 @@ public final class NodeHost implements Host {
         @Override
         public long lead() {
             long now = timeOfDay();
-            return serviceTime.atLeast(now) - now;
+            return groupTimes.ofServices(now) - now;
         }
 
         @Override
@@ -145,13 +145,13 @@ public final class NodeHost implements Host {
 
         @Override
         public Map<String, Long> groupsAhead() {
-            return serviceTime.groups().unaccepted();
+            return groupTimes.unaccepted();
         }
 
         @Override
         public void accept() {
             trusted.accept();
-            serviceTime.groups().accept();
+            groupTimes.accept();
             acceptances.incrementAndGet();
         }
 
@@ -194,7 +194,7 @@ public final class NodeHost implements Host {
 
         @Override
         public Instant logTime(Instant timeOfDay) {
-            long millis = serviceTime.atLeast(timeOfDay.toEpochMilli());
+            long millis = groupTimes.ofServices(timeOfDay.toEpochMilli());
             return millis > timeOfDay.toEpochMilli() ? Instant.ofEpochMilli(millis) : timeOfDay;
         }
 

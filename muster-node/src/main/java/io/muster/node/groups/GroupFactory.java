@@ -108,7 +108,7 @@ public record GroupFactory(
                 random.nextLong() >>> 2,
                 lifetime,
                 clock.spreadTicks(id < 0 ? 0 : declared),
-                host.serviceTime());
+                host.groupTimes());
         GroupDriver driver = new GroupDriver(groupContext, loop);
         made.set(driver);
         if (!config().client() && driver.placement().placed()) {

@@ -5,8 +5,8 @@ import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
 import io.muster.node.env.EventHub;
+import io.muster.node.env.GroupTimes;
 import io.muster.node.env.NodeEnvironment;
-import io.muster.node.env.ServiceTime;
 import io.muster.node.peer.NodePorts;
 import io.muster.node.state.ApplyGate;
 import io.muster.node.state.GroupStateMachine;
@@ -43,7 +43,7 @@ public record GroupContext(
         long seed,
         GroupLifetime lifetime,
         int spreadTicks,
-        ServiceTime serviceTime) {
+        GroupTimes groupTimes) {
     /**
      * Creates this group's {@code CommandCompatibility}, which refuses a command if some member runs a software version
      * that cannot apply it.
@@ -86,21 +86,21 @@ public record GroupContext(
     /** Returns the time with which a leader stamps an entry. */
     long leaderMillis() {
         long millis = node.peerAdmission().clockGuard().millis();
-        return isService() ? serviceTime.atLeast(millis) : millis;
+        return isService() ? groupTimes.ofServices(millis) : millis;
     }
 
-    /** Reports this group's log time to the shared {@code ServiceTime}. */
+    /** Reports this group's log time to the shared {@code GroupTimes}. */
     void followLogTime() {
         if (isService()) {
-            serviceTime.follow(state.state().logMillis());
+            groupTimes.followService(state.state().logMillis());
         } else {
-            serviceTime.followApplication(name, state.state().logMillis());
+            groupTimes.followApplication(name, state.state().logMillis());
         }
     }
 
     /** Returns whether the next write sets the group's log time back to the clock, as an operator has asked. */
     boolean setsTimeBack() {
-        return serviceTime.groups().maySetBack(name, state.state().logMillis())
+        return groupTimes.maySetBack(name, state.state().logMillis())
                 && Math.abs(node.peerAdmission().clockGuard().skewMillis()) < NodeClock.WRONG_MILLIS
                 && node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_TIME_SET_BACK) == null;
     }
