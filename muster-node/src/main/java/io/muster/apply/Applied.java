@@ -96,11 +96,6 @@ public final class Applied {
         return index;
     }
 
-    /** Returns the Raft term of the applied log entry. */
-    public long term() {
-        return term;
-    }
-
     /** Returns the outcome of applying the entry, such as whether its command ran, was a duplicate or was rejected. */
     public Kind kind() {
         return kind;

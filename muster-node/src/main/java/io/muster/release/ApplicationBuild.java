@@ -26,11 +26,6 @@ public record ApplicationBuild(
         this(fingerprint, commands, outline, command -> {});
     }
 
-    /** Creates a build whose outline is not known. */
-    public ApplicationBuild(LongSupplier fingerprint, CommandSchema commands) {
-        this(fingerprint, commands, () -> null);
-    }
-
     /** A command handler that may know its build. A wrapping handler delegates to the handler that it wraps. */
     public interface Provider {
         /** Returns the handler's build, or null if it is not known. Any thread may call this. */

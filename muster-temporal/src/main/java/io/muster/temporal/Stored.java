@@ -154,10 +154,6 @@ final class Stored {
         Inherited inherited() {
             return storedInherited == null ? Inherited.NONE : storedInherited;
         }
-
-        int slot() {
-            return slotOf(stepKey);
-        }
     }
 
     /** Returns the position in the key of an activity or a child. */

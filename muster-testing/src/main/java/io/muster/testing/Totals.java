@@ -26,10 +26,6 @@ final class Totals {
         return counts;
     }
 
-    synchronized long seeds() {
-        return seeds;
-    }
-
     synchronized long simulatedMicros() {
         return simulatedMicros;
     }

@@ -14,17 +14,9 @@ public final class PlainMachine {
     private PlainMachine() {}
 
     /**
-     * Starts a Muster node on the simulated machine {@code node}, using the data on its disk. The machine must not be
-     * running yet. Closing the returned node ends the simulated process.
-     */
-    public static MusterNode start(
-            SimWorld world, SimNode node, Map<String, String> properties, Map<String, CommandHandler> groups) {
-        return start(world, node, world.nodes().size(), properties, groups);
-    }
-
-    /**
      * Starts a Muster node on a simulated machine that is not running yet, using the data on its disk. The first {@code
-     * initialVoters} machines of the simulation form the cluster, and any other machine joins it.
+     * initialVoters} machines of the simulation form the cluster, and any other machine joins it. Closing the
+     * returned node ends the simulated process.
      */
     public static MusterNode start(
             SimWorld world,

@@ -93,11 +93,6 @@ public final class WriteInvocation {
                 : failure;
     }
 
-    /** Returns the timeout of each attempt. */
-    Duration timeout() {
-        return timeout;
-    }
-
     /** The id of the call; null as long as nothing was sent, and after a result. */
     @Nullable
     CommandId id() {

@@ -267,11 +267,6 @@ public final class ActivityType implements RecordedArguments.Callee {
         }
     }
 
-    @Nullable
-    Object result(Bytes bytes) {
-        return Payloads.decode("the recorded result of " + name, result, bytes);
-    }
-
     /** Returns whether the application has set the timeout, even if to the default's value. */
     @SuppressWarnings("ReferenceEquality") // ActivityOptions is a released record, so it cannot gain a flag
     public boolean declaresTimeout() {
