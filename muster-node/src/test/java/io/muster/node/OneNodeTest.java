@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -246,7 +247,7 @@ class OneNodeTest extends WithCluster {
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), port)) {
             // Shorter than the default handshake timeout.
             silent.setSoTimeout(1_900);
-            silent.getInputStream().readAllBytes();
+            assertDoesNotThrow(silent.getInputStream()::readAllBytes, "the node closes the connection");
         }
     }
 

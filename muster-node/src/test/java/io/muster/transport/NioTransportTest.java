@@ -3,6 +3,7 @@ package io.muster.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.UnixOperatingSystemMXBean;
@@ -332,8 +333,10 @@ class NioTransportTest {
         Member n1 = transports.start("n1");
         for (int i = 0; i < 20; i++) {
             Thread other = Thread.ofVirtual().start(n1.transport::wakeup);
-            // Would last longer than the time limit of this test if the wakeup were lost.
-            n1.transport.poll(Duration.ofMinutes(5).toNanos(), n1);
+            assertTimeout(
+                    Duration.ofSeconds(20),
+                    () -> n1.transport.poll(Duration.ofSeconds(25).toNanos(), n1),
+                    "the wakeup ends the poll before its timeout");
             other.join();
         }
         n1.transport.poll(0, n1);

@@ -153,8 +153,10 @@ class ElectionScenarioTest {
         for (long seed = 300; seed < 300 + Depth.of(5, 50); seed++) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             SimNode old = cluster.leader();
+            long term = old.status().term();
             old.pause(60_000_000);
-            cluster.leaderOtherThan(old, 9_000);
+            SimNode next = cluster.leaderOtherThan(old, 9_000);
+            assertTrue(next.status().term() > term, "the successor leads a later term");
         }
     }
 

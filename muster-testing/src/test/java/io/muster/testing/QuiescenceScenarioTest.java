@@ -71,8 +71,10 @@ class QuiescenceScenarioTest {
         for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
+            long term = old.status().term();
             old.crash(SimDisk.Loss.NONE);
-            cluster.leaderOtherThan(old, 2_000);
+            SimNode next = cluster.leaderOtherThan(old, 2_000);
+            assertTrue(next.status().term() > term, "the successor leads a later term");
         }
     }
 
@@ -81,8 +83,10 @@ class QuiescenceScenarioTest {
         for (long seed = 0; seed < Depth.of(2, 20); seed++) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
+            long term = old.status().term();
             old.pause(60_000_000);
-            cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
+            SimNode next = cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
+            assertTrue(next.status().term() > term, "the successor leads a later term");
         }
     }
 
@@ -145,11 +149,13 @@ class QuiescenceScenarioTest {
     void anIdleLeaderWhoseDiskHangsIsReplacedOnceAWriteArrives() {
         SimCluster cluster = silent(4, PRODUCT);
         SimNode old = cluster.leader();
+        long term = old.status().term();
         old.stallDisk(Long.MAX_VALUE);
         cluster.run(2 * ELECTION_MILLIS);
         Caller caller = new Caller(cluster.oracle(), cluster.recorder(), 1);
         caller.write(old, 0);
-        cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
+        SimNode next = cluster.leaderOtherThan(old, 3 * ELECTION_MILLIS);
+        assertTrue(next.status().term() > term, "the successor leads a later term");
     }
 
     @Test
@@ -162,5 +168,6 @@ class QuiescenceScenarioTest {
         cluster.await("a write", ELECTION_MILLIS, write::acknowledged);
         cluster.world().network().clearFilters();
         cluster.converge();
+        assertEquals(write.value(), cluster.valueAt(follower, 0));
     }
 }

@@ -97,6 +97,7 @@ class DnsBootstrapTest extends WithCluster {
         Files.writeString(file, "# all\n" + cluster.address(0) + "\n" + cluster.address(1) + "," + cluster.address(2));
         cluster.leader().write("one");
         cluster.converge();
+        cluster.running().forEach(node -> assertEquals(List.of("one"), node.local(), node.id()));
     }
 
     @Test
@@ -160,6 +161,7 @@ class DnsBootstrapTest extends WithCluster {
         cluster.startFirst(3);
         cluster.leader().write("one");
         cluster.converge();
+        cluster.running().forEach(node -> assertEquals(List.of("one"), node.local(), node.id()));
     }
 
     @Test

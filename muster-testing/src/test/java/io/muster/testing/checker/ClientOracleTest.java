@@ -125,6 +125,7 @@ class ClientOracleTest {
         oracle.executed(NODE, 9, 301, true, 201);
         oracle.acknowledged(301, 9, 201);
         oracle.survives(node(9), key -> 301);
+        breaks("O7", () -> oracle.survives(node(9), key -> 201));
     }
 
     @Test

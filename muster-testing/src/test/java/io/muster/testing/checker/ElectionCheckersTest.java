@@ -49,6 +49,11 @@ class ElectionCheckersTest {
     void aSoleVoterSkipsThePreVote() {
         Actor alone = node(new PreVoteHarmless(), 1);
         alone.gets(new Input.Tick(200), status(Role.CANDIDATE, 1, 0, 0), () -> alone.saves(1, 1, false));
+        Actor oneOfTwo = node(new PreVoteHarmless(), 2);
+        breaks(
+                "E1",
+                () -> oneOfTwo.gets(
+                        new Input.Tick(200), status(Role.CANDIDATE, 1, 0, 0), () -> oneOfTwo.saves(1, 1, false)));
     }
 
     @Test
@@ -71,6 +76,12 @@ class ElectionCheckersTest {
                 new Input.Received(vote(2, 1, 3, false, 7, EntryId.ZERO)),
                 status(Role.FOLLOWER, 3, 0, 0),
                 () -> asked.saves(3, 2, false));
+        breaks(
+                "E1",
+                () -> asked.gets(
+                        new Input.Received(vote(2, 1, 4, true, 8, EntryId.ZERO)),
+                        status(Role.FOLLOWER, 4, 0, 0),
+                        () -> asked.saves(4, 2, false)));
     }
 
     @Test
@@ -134,6 +145,7 @@ class ElectionCheckersTest {
     @Tag("E2")
     void aHeartbeatOfAnOlderTermDoesNotPreventGrantingAPreVote() {
         grants(voter(new PreVoteGrant()).gets(beat(3, 1, 1)), 2, new EntryId(2, 2));
+        breaks("E2", () -> grants(voter(new PreVoteGrant()).gets(beat(3, 1, 2)), 2, new EntryId(2, 2)));
     }
 
     /** Asks for pre-votes, and then campaigns for term 1 in round 9. */
@@ -162,6 +174,8 @@ class ElectionCheckersTest {
         campaign(candidate(5), reply(2, 1, 0, true, 7, true), reply(3, 1, 0, true, 7, true))
                 .gets(reply(3, 1, 1, false, 9, true))
                 .gets(reply(4, 1, 1, false, 9, true), LEADER);
+        Actor oneShort = campaign(candidate(5), reply(2, 1, 0, true, 7, true), reply(3, 1, 0, true, 7, true));
+        breaks("E3", () -> oneShort.gets(reply(3, 1, 1, false, 9, true), LEADER));
     }
 
     @Test
@@ -230,5 +244,6 @@ class ElectionCheckersTest {
         Actor undecided = node(new SameAnswer(), 3).saves(4, 0, true);
         undecided.says(reply(1, 2, 4, false, 7, false));
         undecided.saves(4, 2, true).says(reply(1, 2, 4, false, 7, true));
+        breaks("E6", () -> undecided.says(reply(1, 2, 4, false, 7, false)));
     }
 }

@@ -74,6 +74,10 @@ class MembershipCheckersTest {
         node.restarts();
         node.gets(TICK, FOLLOWER, () -> node.cuts(1).configures(2, JOINT).goesBy(JOINT, 1));
         node.is(Role.LEADER, 3, 1, 0).gets(TICK, status(Role.LEADER, 3, 1, 0), () -> {});
+        breaks(
+                "S17",
+                () -> node.gets(TICK, status(Role.LEADER, 3, 1, 0), () -> node.configures(3, NEW)
+                        .goesBy(NEW, 2)));
     }
 
     /** Returns a leader of term 2 with one entry each of terms 1 and 2, and the given commit index. */

@@ -101,6 +101,9 @@ class ReadCheckersTest {
         Actor alone = new Actor(checkers, 1, 1).is(Role.LEADER, 1, 1, 0);
         alone.gets(new Input.ReadAsked(70));
         checkers.answering(alone, 70, 0);
+        Cluster three = new Cluster();
+        three.leader.gets(new Input.ReadAsked(70));
+        breaks("RD2", () -> three.checkers.answering(three.leader, 70, 0));
     }
 
     @Test

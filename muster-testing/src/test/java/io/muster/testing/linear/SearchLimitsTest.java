@@ -47,7 +47,7 @@ class SearchLimitsTest {
     void aHistoryWithOneCallOverlappingAllOthersIsCheckedWithinTheStepLimit() {
         List<Operation> operations = new ArrayList<>(Histories.legal(Kind.KEY_VALUE, 3, 20_000, 0, 1));
         operations.add(ok(0, -10_000_000, Long.MAX_VALUE - 1, Action.of("delete", "k")));
-        Linearizability.check(Models.keyValue(), new History(operations)).demand();
+        assertInstanceOf(Verdict.Linearizable.class, Linearizability.check(Models.keyValue(), new History(operations)));
     }
 
     @Test
