@@ -170,6 +170,7 @@ public final class RateComparison {
             System.out.println(sampler.entrant().title() + " has no rate to confirm for " + sampler.load().title);
             return;
         }
+        sampler.rampUp((int) (crossing / 2));
         for (int percent : options.numbers("steps", "100,85,70").reversed()) {
             int rate = (int) (crossing * percent / 100);
             if (sampler.offer(Kind.CONFIRM, rate, options.seconds("confirm-seconds", 60))

@@ -12,6 +12,7 @@ import java.time.Duration;
 /** Takes the samples of one system under one load in one round. Each is printed and appended to a file at once. */
 record Sampler(Clusters clusters, ProcessCluster cluster, Path file, int round, Entrant entrant, Load load) {
     private static final Duration LEAD_IN = Duration.ofMillis(250);
+    private static final int RAMP_SECONDS = 5;
 
     private record Counts(long cpuMicros, long idleMicros, long snapshots, long leaderships, long compilingMillis) {
         Cost since(Counts before, double requests) {
@@ -39,6 +40,22 @@ record Sampler(Clusters clusters, ProcessCluster cluster, Path file, int round, 
             System.out.println("slow seconds: " + seen.slowSeconds());
         }
         return finish(new Measurement(kind, round, entrant, load, 0, rate, Outcome.of(seen), cost));
+    }
+
+    /**
+     * Raises the load to a rate, and records nothing. The first requests after an idle time discard compiled code, and
+     * one such second would decide a confirmation.
+     */
+    void rampUp(int rate) throws IOException, InterruptedException {
+        for (int step = 1; step <= RAMP_SECONDS; step++) {
+            cluster.arrivals(
+                    rate * step / RAMP_SECONDS,
+                    load.readsPerWrite,
+                    Duration.ZERO,
+                    Duration.ofSeconds(1),
+                    OpenLoop.EarlyEnd.OVERLOADED);
+        }
+        cluster.awaitRest(ProcessCluster.SHORT_REST);
     }
 
     /** Lets callers in the leader's process write in a loop. */
