@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 const manual = new URL('../markdown/', import.meta.url);
 const read = (page) => readFileSync(new URL(page, manual), 'utf8');
-const unlisted = new Set(readdirSync(manual, { recursive: true }).filter((file) => file.endsWith('.md') && file !== 'index.md'));
+const unlisted = new Set(readdirSync(manual, { recursive: true }).filter((file) => file.endsWith('.md')));
 
 // Each table row or list item that begins with a link is an entry. Below it stand the reference page in its last cell,
 // or the entries of the directory whose index it names. DocumentationTest reads the same lines.
@@ -21,14 +21,24 @@ function entry(text, page) {
   return { text, link: `/${page.replace(/(\bindex)?\.md$/, '')}` };
 }
 
-// The sections of index.md are the navigation, so the site and the repository list the same pages.
-const sections = read('index.md')
-  .split(/^## /m)
-  .slice(1)
-  .map((section, number) => ({ text: section.split('\n', 1)[0], collapsed: number > 0, items: entries(section) }));
+// The sections of a part's first page are its sidebar, so the site and the repository list the same pages.
+function part(text, page) {
+  const sections = read(page)
+    .split(/^## /m)
+    .slice(1)
+    .map((section) => ({ text: section.split('\n', 1)[0], items: entries(section) }));
+  return { ...entry(text, page), items: sections };
+}
+
+const links = ({ link, items = [] }) => [...(link ? [link] : []), ...items.flatMap(links)];
+const sidebars = (of) => Object.fromEntries(links(of).map((link) => [link.endsWith('/') ? link : `${link}.md`, of.items]));
+
+const guides = part('Manual', 'index.md');
+const catalogs = part('Catalogs', 'catalogs.md');
+const internals = part('Contributors', 'internals.md');
 
 if (unlisted.size > 0) {
-  throw new Error(`The sidebar lacks ${[...unlisted].join(', ')}: list each page in index.md, or in the index of its directory.`);
+  throw new Error(`The sidebar lacks ${[...unlisted].join(', ')}: list each page on the first page of its part or directory.`);
 }
 
 export default {
@@ -61,10 +71,14 @@ export default {
   },
   themeConfig: {
     nav: [
-      ...sections.map(({ text, items }) => ({ text, link: items[0].link })),
+      ...[guides, catalogs, internals].map(({ text, link }) => ({ text, link })),
       { text: 'Javadoc', link: '/apidocs/index.html', target: '_self' },
     ],
-    sidebar: sections,
+    sidebar: {
+      ...sidebars(catalogs),
+      ...sidebars(internals),
+      '/': guides.items.map((section, number) => ({ ...section, collapsed: number > 0 })),
+    },
     outline: [2, 3],
     search: { provider: 'local' },
   },

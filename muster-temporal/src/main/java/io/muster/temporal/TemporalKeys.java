@@ -16,7 +16,7 @@ public final class TemporalKeys implements ModuleKeys {
             .describe("Temporal namespace of the workflows, which must exist.");
 
     public static final ConfigKey<Optional<String>> TASK_QUEUE = KEYS.text("muster.temporal.task-queue")
-            .optional("`muster.cluster.name`")
+            .optional("`muster.cluster.external-name`")
             .describe("Temporal task queue of the workflows and activities.");
 
     public static final ConfigKey<Optional<Boolean>> TLS = KEYS.flag("muster.temporal.tls")

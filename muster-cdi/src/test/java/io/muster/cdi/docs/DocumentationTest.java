@@ -133,13 +133,33 @@ class DocumentationTest {
 
     @Test
     void everyPageIsInTheSidebarOnce() throws IOException {
-        Path index = ROOT.resolve(MANUAL).resolve("index.md");
-        List<Path> sidebar = sidebar(index);
+        List<Path> sidebar = new ArrayList<>();
+        for (String first : List.of("index.md", "catalogs.md", "internals.md")) {
+            sidebar.addAll(part(first));
+        }
         List<Path> wrong = pages().stream()
-                .filter(page -> page.startsWith(ROOT.resolve(MANUAL)) && !page.equals(index))
+                .filter(page -> page.startsWith(ROOT.resolve(MANUAL)))
                 .filter(page -> Collections.frequency(sidebar, page) != 1)
                 .toList();
-        assertEquals(List.of(), wrong, "list each page once in index.md, or in the index of its directory");
+        assertEquals(List.of(), wrong, "list each page once, on the first page of its part or directory");
+    }
+
+    @Test
+    void noPageForUsersNamesACommit() throws IOException {
+        Pattern commit = Pattern.compile("`(?=\\w*\\d)(?=\\w*[a-f])[0-9a-f]{7,8}`");
+        List<Path> forUsers = pages();
+        forUsers.removeAll(part("internals.md"));
+        List<String> named = new ArrayList<>();
+        for (Path page : forUsers) {
+            commit.matcher(prose(page)).results().forEach(each -> named.add(page.getFileName() + " " + each.group()));
+        }
+        assertEquals(List.of(), named);
+    }
+
+    /** Returns the first page of a part of the site, and the pages of its sidebar. */
+    private static List<Path> part(String first) throws IOException {
+        Path index = ROOT.resolve(MANUAL).resolve(first);
+        return Stream.concat(Stream.of(index), sidebar(index).stream()).toList();
     }
 
     /** Returns the pages that the site's {@code config.js} takes from an index. */
