@@ -30,7 +30,7 @@ public final class RuntimeKeys {
     public static final ConfigKey<Optional<Long>> HEAP = KEYS.size("muster.limits.heap", "16MiB", "1TiB")
             .optional("the JVM's maximum heap")
             .describe("Heap from which the limits of shards, idempotency keys, topics and collections derive. Setting"
-                    + " it also enforces them in a cluster that began with an earlier version.");
+                    + " it also enforces them in an [upgraded cluster](reference/upgrading.md).");
 
     public static final ConfigKey<Integer> QUEUE = KEYS.integer("muster.limits.queue", 1, 1_048_576)
             .component(config -> config.limits().queue())
