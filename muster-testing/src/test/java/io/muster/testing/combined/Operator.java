@@ -151,11 +151,18 @@ final class Operator {
     private boolean applies(Remedy remedy, String text) {
         return switch (remedy) {
             case MISSING_MEMBERS -> cluster.absent() != null && !run.plan.isLostForGood();
-            case PREVIOUS_BUILD -> run.rollout.pinned() == null;
+            case PREVIOUS_BUILD -> !hasStartedActiveBuild();
             case VOID -> !text.contains("It is voided unless");
             case CORRECTED_BUILD -> run.rollout.isHeldByBrokenMajority();
             case REMOVE_CAUSE, ADOPT -> true;
         };
+    }
+
+    /** A member that was restarted for another remedy may have learned of a later release since. */
+    private boolean hasStartedActiveBuild() {
+        String pinned = run.rollout.pinned();
+        return pinned != null
+                && (!cluster.isUp(pinned) || cluster.ledger(pinned).build() == activeBuild(pinned));
     }
 
     private boolean isNeedless(Request request) {
