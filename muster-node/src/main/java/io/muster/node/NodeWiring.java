@@ -327,8 +327,7 @@ final class NodeWiring {
                         .telemetry()
                         .fsync()
                         .time(environment::nanoTime, fsync));
-        SnapshotEvents snapshotEvents =
-                new SnapshotEvents(inbox.events(), inbox.requests(), context, history::uncopied);
+        SnapshotEvents snapshotEvents = new SnapshotEvents(inbox.events(), inbox.requests(), context);
         SnapshotWorker snapshotWorker = new SnapshotWorker(
                 storage.snapshots(),
                 SnapshotWorker.pace(snapshotConfig.throttle()),

@@ -9,7 +9,6 @@ import io.muster.node.env.NodeEnvironment;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.storage.LogMaintenance;
 import io.muster.node.storage.NodeStorage;
-import io.muster.raft.SnapshotMark;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -66,15 +65,11 @@ public final class Retention implements LogMaintenance.Task {
     GroupArchive follow(LiveLog log, long build) {
         GroupArchive archive = new GroupArchive(device, owner + "-" + Integer.toHexString(log.id()));
         if (time.isPositive()) {
-            archivers.put(log.id(), new Archiver(archive, log, build, time, environment.nanoTime()));
+            Archiver archiver = new Archiver(archive, log, build, time, environment.nanoTime());
+            archivers.put(log.id(), archiver);
+            log.group.driver().holdEntries(index -> archiver.uncopied(index, environment.nanoTime()));
         }
         return archive;
-    }
-
-    /** Returns how many entries before a new snapshot the log should keep for the history. Any thread may call it. */
-    public long uncopied(int group, SnapshotMark snapshot) {
-        Archiver archiver = archivers.get(group);
-        return archiver == null ? 0 : archiver.uncopied(snapshot.last().index(), environment.nanoTime());
     }
 
     /** Finds the retained files, and completes them from the log. Call it before the log thread starts. */

@@ -28,8 +28,8 @@ public final class LogControl {
     }
 
     /**
-     * Discards the log entries that the snapshot {@code mark} covers. Does nothing unless {@code mark} is the replica's
-     * latest snapshot.
+     * Discards the log entries that the snapshot {@code mark} covers, except for {@link GroupDriver#heldEntries}. Does
+     * nothing unless {@code mark} is the replica's latest snapshot.
      */
     public void compact(SnapshotMark mark) {
         long index = mark.last().index();

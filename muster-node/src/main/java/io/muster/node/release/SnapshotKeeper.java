@@ -92,7 +92,7 @@ final class SnapshotKeeper {
             return true;
         }
         running = null;
-        compact(view);
+        boolean compacting = compact(view);
         if (needsTrial) {
             runTrial(view, trialIndex);
         }
@@ -102,7 +102,7 @@ final class SnapshotKeeper {
         if (group.snapshotIndex() >= wanted.get()) {
             attempts = 0;
             resync = new Resync(group);
-            return running != null;
+            return running != null || compacting;
         }
         if (running == null && group.now() - nextAt >= 0) {
             request(view, wake);
@@ -129,8 +129,9 @@ final class SnapshotKeeper {
 
     /**
      * Compacts a standby's log up to each new snapshot, and a replica's log up to the first snapshot after a switch.
+     * Returns whether the history still holds entries back, so that the compaction must be repeated.
      */
-    private void compact(ReleaseView view) {
+    private boolean compact(ReleaseView view) {
         SnapshotMark mark = group.newestSnapshot();
         long index = mark == null ? 0 : mark.last().index();
         boolean due = view.runsActiveRelease() ? compacted < resolved && index >= resolved : compacted < index;
@@ -138,9 +139,12 @@ final class SnapshotKeeper {
                 && due
                 && group.local().status().snapshot() == index
                 && group.local().status().applied() >= index) {
-            compacted = index;
+            boolean held = group.local().driver().heldEntries(index) > 0;
+            compacted = held ? compacted : index;
             group.onLoop(() -> group.local().driver().log().compact(mark));
+            return held;
         }
+        return false;
     }
 
     private void runTrial(ReleaseView view, long trialIndex) {

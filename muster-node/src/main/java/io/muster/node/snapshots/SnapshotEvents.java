@@ -10,14 +10,9 @@ import io.muster.raft.SnapshotMark;
 import io.muster.wire.Call;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.function.ToLongBiFunction;
 
 /** Passes the output of the snapshot thread to the event loop, which alone talks to replicas and peers. */
-public record SnapshotEvents(
-        Mailbox<LoopEvent> events,
-        Mailbox<LoopRequest> requests,
-        NodePorts node,
-        ToLongBiFunction<Integer, SnapshotMark> uncopied)
+public record SnapshotEvents(Mailbox<LoopEvent> events, Mailbox<LoopRequest> requests, NodePorts node)
         implements SnapshotWorker.Outlets {
     private static final Logger LOG = System.getLogger(NodeLogger.NAME);
 
@@ -30,7 +25,7 @@ public record SnapshotEvents(
     @Override
     public void taken(int group, SnapshotMark mark, long retain) {
         LOG.log(Level.DEBUG, () -> "snapshot of group " + group + " at " + mark.last());
-        events.offer(new LoopEvent.SnapshotTaken(group, mark, Math.max(retain, uncopied.applyAsLong(group, mark))));
+        events.offer(new LoopEvent.SnapshotTaken(group, mark, retain));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.muster.testing.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -68,6 +69,16 @@ class ComparisonScenarioTest {
         cluster.slowestCall = Duration.ZERO;
         cluster.failedCalls = 0;
         awaitRepairOf(wrong);
+    }
+
+    @Test
+    void oneRoundAfterARepairEndsTheWarningOfItsLeaderToo() {
+        startLarge();
+        cluster.tallies.get("n3").sum += 1_000;
+        cluster.await("the repair", () -> cluster.metric("n3", "muster_divergence_repairs_total") == 1);
+        // A round takes two seconds. Its leader does not hash, so a direct comparison would need a second round.
+        cluster.run(4);
+        cluster.running().forEach(id -> assertNull(cluster.status(id).warning(), id));
     }
 
     @Test

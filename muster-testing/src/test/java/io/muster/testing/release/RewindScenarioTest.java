@@ -245,6 +245,55 @@ class RewindScenarioTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCompactionWaitsForTheHistory(boolean ofSwitch) {
+        start(1, 0, "1h", 100_000);
+        if (ofSwitch) {
+            cluster.deploy("n1", Build.B);
+            cluster.awaitReady();
+            cluster.deploy("n2", Build.B);
+            cluster.await("the switch", () -> cluster.isActive("n1", Build.B));
+        }
+        long recent = write(3, null);
+        cluster.administration("n1").snapshot(GROUP, TIMEOUT);
+        if (!ofSwitch) {
+            cluster.administration("n1").compact(GROUP, TIMEOUT);
+        }
+        cluster.sim.runFor(COPIED);
+
+        assertRewinds("n1", recent - 1);
+        assertTrue(cluster.administration("n1").log(GROUP, 0, 1, TIMEOUT).firstIndex() > recent);
+    }
+
+    @Test
+    void aRetryIsNotRewoundWithoutTheSnapshotThatHasItsKey() {
+        start(1, 0, "1h", 100_000);
+        String key = "k".repeat(200);
+        long first = next + 2;
+        write(300, key);
+        cluster.deploy("n1", Build.B);
+        cluster.awaitReady();
+        cluster.deploy("n2", Build.B);
+        cluster.await("the switch", () -> cluster.isActive("n1", Build.B));
+        submit(first, key + first);
+        long retry = cluster.sim.node("n1").glance(GROUP).lastIndex();
+        long recent = write(3, key);
+        cluster.administration("n1").snapshot(GROUP, TIMEOUT);
+        cluster.sim.runFor(COPIED);
+        assertRewinds("n1", retry);
+        cluster.sim.stop("n1");
+        // The history leaves out most snapshots of a large state.
+        disk().list("history").stream().filter(name -> name.endsWith("-s.past")).forEach(name -> disk().delete(
+                        "history/" + name));
+        cluster.sim.restart("n1");
+        cluster.awaitReady();
+
+        assertRewinds("n1", retry - 1);
+        assertRefused("n1", retry, "its history continues at");
+        assertRewinds("n1", recent);
+    }
+
     @Test
     void aTimeOfAnotherReleaseNamesItAndAStandbyWithItRewinds() {
         start(1, 0, "1h", 100_000);
