@@ -6,12 +6,14 @@ import io.muster.log.LogDevice;
 import io.muster.log.LogStore;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
+import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotReader;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +39,11 @@ final class Archiver {
     private final long build;
     private final long retention;
 
+    private final AtomicReference<@Nullable SnapshotMark> postponed = new AtomicReference<>();
     private volatile long next;
     private volatile long caughtUpAt;
     private long goal;
+    private long polledAt;
     private @Nullable CompletableFuture<LiveLog.Page> page;
     private @Nullable Copy copy;
     private long copied;
@@ -55,11 +59,28 @@ final class Archiver {
         this.log = log;
         this.build = build;
         this.retention = retention.toMillis();
-        this.caughtUpAt = now - PERIOD_NANOS;
+        this.caughtUpAt = now;
+        this.polledAt = now - PERIOD_NANOS;
     }
 
-    /** Returns how many entries up to an index the log should keep for this archiver. Any thread may call it. */
-    long uncopied(long index, long now) {
+    /** Raises the number of entries that a compaction retains to those that are not copied yet. Thread-safe. */
+    long hold(SnapshotMark mark, long retain, long now) {
+        long uncopied = uncopied(mark.last().index(), now);
+        if (retain == 0 && uncopied > 0) {
+            postponed.set(mark);
+        }
+        return Math.max(retain, uncopied);
+    }
+
+    /** Completes a compaction that was to leave no entry, because an idle group would not ask again. */
+    void resumeCompaction(long now) {
+        SnapshotMark mark = postponed.get();
+        if (mark != null && uncopied(mark.last().index(), now) <= 0 && log.compact(mark)) {
+            postponed.compareAndSet(mark, null);
+        }
+    }
+
+    private long uncopied(long index, long now) {
         return now - caughtUpAt < HOLD_NANOS ? index + 1 - Math.max(1, next) : 0;
     }
 
@@ -127,9 +148,11 @@ final class Archiver {
             goal = read.entries().isEmpty() ? 0 : goal;
             caughtUpAt = next > goal ? now : caughtUpAt;
         }
-        if (next > goal && now - caughtUpAt >= PERIOD_NANOS) {
+        if (next > goal && now - polledAt >= PERIOD_NANOS) {
             goal = log.group.state().applied();
-            caughtUpAt = now;
+            polledAt = now;
+            // A new attempt after a failure is no progress, and must not extend the hold.
+            caughtUpAt = goal < next ? now : caughtUpAt;
         }
         if (page == null && next <= goal) {
             page = log.read(next, goal);

@@ -63,6 +63,13 @@ final class LiveLog {
                 : null;
     }
 
+    /** Starts to discard the entries that a snapshot covers. Returns false if the node is overloaded. */
+    boolean compact(SnapshotMark mark) {
+        return access.loop()
+                .requests()
+                .offer(new LoopRequest.Run(() -> group.driver().log().compact(mark)));
+    }
+
     @Nullable
     Snapshot snapshot() {
         List<SnapshotMark> marks = store.marks(id());

@@ -67,7 +67,7 @@ public final class Retention implements LogMaintenance.Task {
         if (time.isPositive()) {
             Archiver archiver = new Archiver(archive, log, build, time, environment.nanoTime());
             archivers.put(log.id(), archiver);
-            log.group.driver().holdEntries(index -> archiver.uncopied(index, environment.nanoTime()));
+            log.group.driver().holdCompactions((mark, retain) -> archiver.hold(mark, retain, environment.nanoTime()));
         }
         return archive;
     }
@@ -92,6 +92,7 @@ public final class Retention implements LogMaintenance.Task {
 
     @Override
     public void step(long now, Runnable wake) {
+        archivers.values().forEach(each -> each.resumeCompaction(now));
         if (now - retryAt < 0) {
             return;
         }

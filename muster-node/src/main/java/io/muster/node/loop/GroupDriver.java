@@ -79,7 +79,7 @@ public final class GroupDriver {
     private ReplicaSteps steps;
     private volatile StatusPublisher publisher;
 
-    private volatile LongUnaryOperator heldEntries = index -> 0;
+    private volatile CompactionHold hold = (mark, retain) -> retain;
 
     private long now;
     private boolean changed = true;
@@ -183,14 +183,9 @@ public final class GroupDriver {
         return new LogControl(this, groupContext.lifetime(), outlets);
     }
 
-    /** Sets the function behind {@link #heldEntries}. Thread-safe. */
-    public void holdEntries(LongUnaryOperator count) {
-        heldEntries = count;
-    }
-
-    /** Returns how many entries up to an index no compaction removes yet, because a reader needs them. Thread-safe. */
-    public long heldEntries(long index) {
-        return Math.max(0, heldEntries.applyAsLong(index));
+    /** Subjects every later compaction to a hold. Thread-safe. */
+    public void holdCompactions(CompactionHold by) {
+        hold = by;
     }
 
     public VoidProposer voids() {
@@ -355,9 +350,7 @@ public final class GroupDriver {
             case LoopEvent.Persisted persisted -> step(new Input.Persisted(persisted.sequence));
             case LoopEvent.Fetched fetched -> step(new Input.Fetched(fetched.reader, fetched.entries));
             case LoopEvent.SnapshotTaken taken ->
-                step(new Input.SnapshotTaken(
-                        taken.mark,
-                        Math.max(taken.retain, heldEntries(taken.mark.last().index()))));
+                step(new Input.SnapshotTaken(taken.mark, hold.retain(taken.mark, taken.retain)));
             case LoopEvent.SnapshotFetched fetched -> step(new Input.SnapshotFetched(fetched.mark));
             // A tick makes a leader announce its commit index, even if the tick number has not advanced.
             case LoopEvent.CommitAwaited awaited -> step(new Input.Tick(outlets.tick()));

@@ -28,7 +28,7 @@ public final class LogControl {
     }
 
     /**
-     * Discards the log entries that the snapshot {@code mark} covers, except for {@link GroupDriver#heldEntries}. Does
+     * Discards the log entries that the snapshot {@code mark} covers, subject to the {@link CompactionHold}. Does
      * nothing unless {@code mark} is the replica's latest snapshot.
      */
     public void compact(SnapshotMark mark) {

@@ -92,7 +92,7 @@ final class SnapshotKeeper {
             return true;
         }
         running = null;
-        boolean compacting = compact(view);
+        compact(view);
         if (needsTrial) {
             runTrial(view, trialIndex);
         }
@@ -102,7 +102,7 @@ final class SnapshotKeeper {
         if (group.snapshotIndex() >= wanted.get()) {
             attempts = 0;
             resync = new Resync(group);
-            return running != null || compacting;
+            return running != null;
         }
         if (running == null && group.now() - nextAt >= 0) {
             request(view, wake);
@@ -129,9 +129,8 @@ final class SnapshotKeeper {
 
     /**
      * Compacts a standby's log up to each new snapshot, and a replica's log up to the first snapshot after a switch.
-     * Returns whether the history still holds entries back, so that the compaction must be repeated.
      */
-    private boolean compact(ReleaseView view) {
+    private void compact(ReleaseView view) {
         SnapshotMark mark = group.newestSnapshot();
         long index = mark == null ? 0 : mark.last().index();
         boolean due = view.runsActiveRelease() ? compacted < resolved && index >= resolved : compacted < index;
@@ -139,12 +138,9 @@ final class SnapshotKeeper {
                 && due
                 && group.local().status().snapshot() == index
                 && group.local().status().applied() >= index) {
-            boolean held = group.local().driver().heldEntries(index) > 0;
-            compacted = held ? compacted : index;
+            compacted = index;
             group.onLoop(() -> group.local().driver().log().compact(mark));
-            return held;
         }
-        return false;
     }
 
     private void runTrial(ReleaseView view, long trialIndex) {

@@ -20,6 +20,7 @@ import io.muster.spi.Storage;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +46,7 @@ class RetentionTest {
     Path directory;
 
     private volatile long free = CAPACITY;
+    private volatile boolean unwritable;
 
     public static final class Count implements StateMachine<String, Long> {
         private final transient String version;
@@ -72,6 +74,11 @@ class RetentionTest {
             public LogDevice files(LogDevice standard) {
                 return (LogDevice) Proxy.newProxyInstance(
                         getClass().getClassLoader(), new Class<?>[] {LogDevice.class}, (proxy, method, arguments) -> {
+                            if (unwritable
+                                    && method.getName().equals("rename")
+                                    && arguments[0].toString().startsWith("history")) {
+                                throw new UncheckedIOException(new IOException("permission denied"));
+                            }
                             try {
                                 return switch (method.getName()) {
                                     case "capacity" -> CAPACITY;
@@ -153,6 +160,22 @@ class RetentionTest {
         }
         start("1", "0s").close();
         assertEquals(0, bytes());
+    }
+
+    @Test
+    void aHistoryThatCannotBeWrittenLetsTheLogBeCompacted() {
+        try (MusterNode node = start("1", "1h")) {
+            write(node, 1);
+            Await.until("the first file", () -> Stream.ofNullable(
+                            directory.resolve("history").toFile().list())
+                    .flatMap(Stream::of)
+                    .anyMatch(name -> name.endsWith("-e.past")));
+            unwritable = true;
+            long index = write(node, 3);
+            node.administration().snapshot(GROUP, TIMEOUT);
+
+            assertTrue(node.administration().compact(GROUP, TIMEOUT) > index);
+        }
     }
 
     @Test
