@@ -36,10 +36,11 @@ class ForeignChangesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "log/0000000000000001.seg", "node.id", "snap"})
     void aNodeHaltsWhenItsFilesAreMovedAway(String name) throws IOException {
-        try (Cluster cluster = Cluster.of(directory, 1).with("muster.snapshot.entries", "3")) {
+        try (Cluster cluster = Cluster.of(directory, 1)) {
             Cluster.Member node = cluster.start(0);
             List.of("a", "b", "c").forEach(node::write);
-            Await.until("a snapshot", () -> node.status().snapshotIndex() > 0);
+            // A second snapshot would replace the moved one, and the node would rightly go on.
+            node.node().administration().snapshot("default", Cluster.TIMEOUT);
             Files.move(cluster.data(0).resolve(name), directory.resolve("elsewhere"));
             assertHalts(node, "was deleted or moved");
         }
