@@ -42,8 +42,9 @@ final class Archiver {
     private final AtomicReference<@Nullable SnapshotMark> postponed = new AtomicReference<>();
     private volatile long next;
     private volatile long caughtUpAt;
+    private volatile long polledAt;
+    private volatile Runnable wake = () -> {};
     private long goal;
-    private long polledAt;
     private @Nullable CompletableFuture<LiveLog.Page> page;
     private @Nullable Copy copy;
     private long copied;
@@ -68,6 +69,9 @@ final class Archiver {
         long uncopied = uncopied(mark.last().index(), now);
         if (retain == 0 && uncopied > 0) {
             postponed.set(mark);
+            // An operator may be waiting, and compacts one group after the other.
+            polledAt = now - PERIOD_NANOS;
+            wake.run();
         }
         return Math.max(retain, uncopied);
     }
@@ -95,6 +99,7 @@ final class Archiver {
 
     /** Copies a page of entries and a chunk of a snapshot. It calls {@code wake} when the next step has work. */
     void step(long now, long millis, long stateBytesMax, Runnable wake) {
+        this.wake = wake;
         LiveLog.Snapshot newest = log.snapshot();
         if (next == 0) {
             next = 1
@@ -102,7 +107,7 @@ final class Archiver {
                             ? archive.lastIndex()
                             : newest.last().index());
         }
-        copyEntries(now, wake);
+        copyEntries(now);
         ReplicatedState state = log.group.state().state();
         if (!followed.refersTo(state)) {
             followed = new WeakReference<>(state);
@@ -134,7 +139,7 @@ final class Archiver {
         }
     }
 
-    private void copyEntries(long now, Runnable wake) {
+    private void copyEntries(long now) {
         if (page != null && page.isDone()) {
             LiveLog.Page read = page.resultNow();
             page = null;

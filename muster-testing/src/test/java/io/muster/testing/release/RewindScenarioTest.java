@@ -267,6 +267,29 @@ class RewindScenarioTest {
     }
 
     @Test
+    void aPostponedCompactionCompletesInAnIdleGroup() {
+        start(1, 0, "1h", 100_000);
+        long recent = write(3, null);
+        cluster.administration("n1").snapshot(GROUP, TIMEOUT);
+        cluster.sim.runFor(COPIED);
+
+        assertTrue(cluster.administration("n1").log(GROUP, 0, 1, TIMEOUT).firstIndex() > recent);
+    }
+
+    @Test
+    void aCompactionDoesNotWaitForTheNextPollOfTheHistory() {
+        start(1, 0, "1h", 100_000);
+        for (int round = 0; round < 5; round++) {
+            long recent = write(3, null);
+            cluster.administration("n1").snapshot(GROUP, TIMEOUT);
+
+            // The verb compacts all groups in turn, within one timeout.
+            assertTrue(cluster.administration("n1").compact(GROUP, Duration.ofMillis(200)) > recent);
+            assertRewinds("n1", recent - 1);
+        }
+    }
+
+    @Test
     void aRetryIsNotRewoundWithoutTheSnapshotThatHasItsKey() {
         start(1, 0, "1h", 100_000);
         String key = "k".repeat(200);
