@@ -57,7 +57,7 @@ final class Backups implements AutoCloseable {
         run.history.rewind(state.length());
         run.drifts.onAgreement(state.drift());
         run.writeFaults.onRestore();
-        run.callers.onRewind();
+        run.callers.onRestore();
         run.rollout.reset(run.rollout.target());
         run.coverage.observe(Mechanism.RESTORE);
         run.coverage.count("restores");

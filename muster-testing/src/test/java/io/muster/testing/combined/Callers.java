@@ -30,7 +30,7 @@ final class Callers {
     private long writes;
     private long servedAt;
     private long newestServed = -1;
-    private int rewinds;
+    private int restores;
 
     Callers(CombinedRun run, Dice dice) {
         this.run = run;
@@ -106,10 +106,10 @@ final class Callers {
     private void repeat(String id, long write, WriteOptions options, int left) {
         boolean[] answered = {false};
         submit(id, write, options, 0, () -> answered[0] = !dice.oneIn(4));
-        int began = rewinds;
+        int began = restores;
         run.agenda.after(dice.between(20, 2_500), () -> {
             String next = dice.any(run.setup.all());
-            if (left > 0 && !answered[0] && began == rewinds && canCall(next)) {
+            if (left > 0 && !answered[0] && began == restores && canCall(next)) {
                 if (options.idempotencyKey() != null) {
                     run.coverage.observe(Mechanism.IDEMPOTENCY_KEY);
                 }
@@ -135,6 +135,10 @@ final class Callers {
             if (failure == null) {
                 Position seen = Position.decode(result.bytes());
                 run.history.onResult(call, write, seen, least);
+                // The index of a repeated call may be that of the repetition.
+                if (least > 0) {
+                    run.rewinds.onResult(result.index(), seen);
+                }
                 sessionSaw = Math.max(sessionSaw, seen.length());
                 run.coverage.count("acknowledged writes");
                 onSuccess.run();
@@ -215,10 +219,10 @@ final class Callers {
             answer = CompletableFuture.failedFuture(e);
         }
         Ledger process = cluster.ledger(id);
-        int began = rewinds;
+        int began = restores;
         var unused = answer.whenComplete((result, thrown) -> {
             Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
-            if (!process.isRunning() || began != rewinds) {
+            if (!process.isRunning() || began != restores) {
                 return;
             }
             try {
@@ -261,9 +265,10 @@ final class Callers {
     }
 
     /** Forgets the session and the calls under way, because a part of the history is lost. */
-    void onRewind() {
-        rewinds++;
-        run.second.onRewind();
+    void onRestore() {
+        restores++;
+        run.second.onRestore();
+        run.rewinds.forget();
         session = ClientSession.begin();
         sessionSaw = 0;
     }

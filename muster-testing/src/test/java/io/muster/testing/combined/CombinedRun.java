@@ -35,6 +35,7 @@ final class CombinedRun implements AutoCloseable {
     final FaultPlan plan;
     final Operator operator;
     final SecondGroup second;
+    final Rewinds rewinds;
 
     /** The number of precopies that the replicas have frozen. */
     long precopies;
@@ -61,6 +62,7 @@ final class CombinedRun implements AutoCloseable {
         plan = new FaultPlan(this, dice.split());
         operator = new Operator(this, dice.split());
         second = new SecondGroup(this, dice.split());
+        rewinds = new Rewinds(this, dice.split());
     }
 
     /** Runs the random rounds of the seed. */
@@ -92,6 +94,9 @@ final class CombinedRun implements AutoCloseable {
         callers.begin();
         if (setup.secondGroup) {
             agenda.every(400, second::call);
+        }
+        if (setup.rewinds) {
+            agenda.every(500, rewinds::request);
         }
         recover();
     }

@@ -36,6 +36,7 @@ class CombinedRunTest {
             "progress without a member",
             "changes while a group waits",
             "restores",
+            "rewinds from retained files",
             "forced recoveries",
             "typed queries",
             "slow digests",

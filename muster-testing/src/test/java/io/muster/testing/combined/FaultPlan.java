@@ -412,7 +412,7 @@ final class FaultPlan {
             lostData = true;
             run.backups.forget();
             cluster.forceNewCluster(survivor);
-            run.callers.onRewind();
+            run.callers.onRestore();
             run.coverage.count("forced recoveries");
             cluster.start(survivor);
             setup.founderIds().forEach(id -> later(dice.between(0, 1_000), () -> cluster.start(id)));

@@ -60,6 +60,8 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     private boolean copiedInDispute;
     private boolean adopting;
     private boolean blocked;
+    // Whether this is the copy of a rewind, which suffers no faults and is no replica for the oracles.
+    private boolean rewound;
     // The precopy that is being saved against or loaded onto, and the one that this process holds; 0 for none.
     private long against;
     private long copied;
@@ -68,6 +70,12 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         this.run = run;
         this.node = node;
         this.build = build;
+    }
+
+    Ledger copyForRewind() {
+        Ledger copy = new Ledger(run, node, build);
+        copy.rewound = true;
+        return copy;
     }
 
     static byte[] command(long write) {
@@ -136,6 +144,10 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
         long write = COMMANDS.decode(command);
+        if (rewound) {
+            position = run.history.next(position, write, build);
+            return position.encode();
+        }
         if (isNew(write) && build != Build.C) {
             run.timeline.fail("a build runs a write that it lacks", node + " was given write " + write);
         }
@@ -290,6 +302,10 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         DataInputStream in = new DataInputStream(from);
         in.readLong();
         position = Position.decode(in.readNBytes(Position.BYTES));
+        if (rewound) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return;
+        }
         int origin = in.readByte();
         copiedInDispute = in.readBoolean() && run.drifts.isRemembered(position.drift());
         readPadding(in);

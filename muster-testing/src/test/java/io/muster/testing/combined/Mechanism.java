@@ -24,6 +24,7 @@ enum Mechanism {
     EVENT,
     BACKUP,
     RESTORE,
+    REWIND,
     WIPE,
     CRASH,
     PARTITION

@@ -41,7 +41,7 @@ final class SecondGroup {
     private final Dice dice;
     private long calls;
     private long seen;
-    private int rewinds;
+    private int restores;
 
     SecondGroup(CombinedRun run, Dice dice) {
         this.run = run;
@@ -58,7 +58,7 @@ final class SecondGroup {
         boolean writes = run.setup.isWitness(id) || dice.oneIn(2);
         long least = writes ? seen + 1 : seen;
         long number = ++calls;
-        int began = rewinds;
+        int began = restores;
         run.coverage.observe(Mechanism.SECOND_GROUP);
         node.host().start("second", () -> {
             try {
@@ -66,7 +66,7 @@ final class SecondGroup {
                 long count = writes
                         ? group.<Long>write(number, TIMEOUT)
                         : group.<Long>query(ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT), "count");
-                if (began == rewinds) {
+                if (began == restores) {
                     check(id, count, least);
                 }
                 run.coverage.count(writes ? "typed writes" : "typed queries");
@@ -87,8 +87,8 @@ final class SecondGroup {
     }
 
     /** Forgets the answers, because the operator has accepted a loss. */
-    void onRewind() {
-        rewinds++;
+    void onRestore() {
+        restores++;
         seen = 0;
     }
 }

@@ -21,6 +21,8 @@ final class Setup {
     boolean subscribers;
     /** Whether each node also runs the {@link SecondGroup}. */
     boolean secondGroup;
+    /** Whether the members retain their history, and are asked for {@link Rewinds}. */
+    boolean rewinds;
     /** How long a digest holds the applier. */
     long digestMillis;
     /** The bytes that each saved state has beyond its content. */
@@ -58,6 +60,10 @@ final class Setup {
         }
         setup.secondGroup = dice.oneIn(8);
         setup.digestMillis = dice.oneIn(16) ? 150 : 0;
+        setup.rewinds = dice.oneIn(4);
+        if (setup.rewinds) {
+            setup.keys.put("muster.history.retention", dice.oneIn(4) ? "8s" : "1h");
+        }
         return setup;
     }
 
