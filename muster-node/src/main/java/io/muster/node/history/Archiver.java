@@ -67,9 +67,8 @@ final class Archiver {
     /** Raises the number of entries that a compaction retains to those that are not copied yet. Thread-safe. */
     long hold(SnapshotMark mark, long retain, long now) {
         long uncopied = uncopied(mark.last().index(), now);
-        if (retain == 0 && uncopied > 0) {
-            postponed.set(mark);
-            // An operator may be waiting, and compacts one group after the other.
+        if (retain == 0 && uncopied > 0 && !mark.equals(postponed.getAndSet(mark))) {
+            // An operator may be waiting. That caller repeats its request, so only the first wakes the thread.
             polledAt = now - PERIOD_NANOS;
             wake.run();
         }
@@ -154,8 +153,8 @@ final class Archiver {
             caughtUpAt = next > goal ? now : caughtUpAt;
         }
         if (next > goal && now - polledAt >= PERIOD_NANOS) {
-            goal = log.group.state().applied();
             polledAt = now;
+            goal = log.group.state().applied();
             // A new attempt after a failure is no progress, and must not extend the hold.
             caughtUpAt = goal < next ? now : caughtUpAt;
         }
