@@ -200,7 +200,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     @Override
     public String unknownPart(byte[] command) {
         long write = COMMANDS.decode(command);
-        if (run.writeFaults.isUnreadable(write, this)) {
+        if (!rewound && run.writeFaults.isUnreadable(write, this)) {
             failToDecode();
         }
         return isNew(write) && build != Build.C ? "the new write" : null;
@@ -271,8 +271,10 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         DataInputStream in = new DataInputStream(from);
         copied = in.readLong();
         in.readFully(new byte[run.setup.padding]);
-        run.coverage.observe(Mechanism.PREPARATION);
-        run.moments.reach(Moment.COPY, node);
+        if (!rewound) {
+            run.coverage.observe(Mechanism.PREPARATION);
+            run.moments.reach(Moment.COPY, node);
+        }
         return load -> {
             against = copied;
             try {
@@ -388,7 +390,7 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
     @Override
     public ApplicationBuild applicationBuild() {
         return new ApplicationBuild(build::number, CommandSchema.of(COMMANDS), this::outline, command -> {
-            if (run.writeFaults.isUnreadable(COMMANDS.decode(command), this)) {
+            if (!rewound && run.writeFaults.isUnreadable(COMMANDS.decode(command), this)) {
                 failToDecode();
             }
         });

@@ -1,6 +1,7 @@
 package io.muster.testing.combined;
 
 import io.muster.Administration;
+import io.muster.MusterException;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.inspect.Rewindable;
 import io.muster.spi.CommandHandler;
@@ -45,11 +46,15 @@ final class Rewinds {
         Acknowledged write = dice.any(writes);
         var unused = dice.oneIn(5)
                 ? run.cluster.command(id, "compact", admin -> admin.compact(Cluster.GROUP, TIMEOUT), failure -> {})
-                : run.cluster.command(
-                        id,
-                        "rewind to " + write.index,
-                        admin -> rewind(id, admin, write),
-                        failure -> run.coverage.count(failure == null ? "rewinds" : "refused rewinds"));
+                : run.cluster.command(id, "rewind to " + write.index, admin -> rewind(id, admin, write), this::onEnd);
+    }
+
+    private void onEnd(MusterException failure) {
+        run.coverage.count(failure == null ? "rewinds" : "refused rewinds");
+        // A node reports any exception of a rebuild as this refusal.
+        if (failure != null && failure.getMessage().contains("the history cannot be used")) {
+            run.timeline.fail("a rewind fails", failure.getMessage(), failure);
+        }
     }
 
     private void rewind(String id, Administration admin, Acknowledged write) {
