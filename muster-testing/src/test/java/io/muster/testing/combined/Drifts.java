@@ -111,11 +111,12 @@ final class Drifts {
                             + drift.noticedAt + " ms");
         } else {
             timeline.note(replica.node(), "app: has drift " + number + ", which spread unnoticed");
-            allow(number);
+            confined.remove(number);
         }
     }
 
-    void allow(int number) {
-        confined.remove(number);
+    /** Lets the drift of a node spread. The ledger of a standby cannot name it, because reads load other states. */
+    void onChosen(String node) {
+        confined.values().removeIf(drift -> drift.node.equals(node));
     }
 }
