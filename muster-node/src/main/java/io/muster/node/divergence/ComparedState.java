@@ -30,7 +30,7 @@ public interface ComparedState {
     /** Serializes the replica's state machine to {@code out}, in the same format as a snapshot. */
     void save(OutputStream out) throws IOException;
 
-    /** Returns whether the log shows a member on standby, so that it applies no commands. Thread-safe. */
+    /** Returns whether a member is known to be on standby, so that it applies no commands. Thread-safe. */
     default boolean isOnStandby(long member) {
         return false;
     }

@@ -188,6 +188,11 @@ public final class ReplicaReads {
     }
 
     private static Result result(LocalGroup group, byte[] bytes) {
+        // A new or wiped member has at most the entry with the initial members. Its readiness keeps its own callers
+        // away from the empty state, but not the callers of another node.
+        if (group.state().applied() <= 1) {
+            throw new Declined(UNAVAILABLE, "it has not received the state yet");
+        }
         return new Result(group.state().applied(), StateCopies.logMillis(group.state()), bytes);
     }
 

@@ -87,6 +87,12 @@ public final class PeerStandings {
         }
     }
 
+    /** Returns whether a member reports that it is on standby and cannot catch up. */
+    public boolean isStandbyBehind(long peer, long now) {
+        Report report = reports.get(peer);
+        return report != null && report.standing.isStandby() && isBehind(peer, now);
+    }
+
     /** Returns whether a member cannot catch up, so that it could not replace one that fails. */
     public boolean isBehind(long peer, long now) {
         Long at = behindAt.get(peer);

@@ -153,7 +153,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     @Override
     public boolean isOnStandby(long member) {
         ReleaseLedger ledger = view.ledger();
-        return ledger.active() != 0 && ledger.releaseOf(member) != ledger.active();
+        // The log lacks the release of a member that has waited for a snapshot since its start.
+        boolean reported = peers().isStandbyBehind(member, release.nanoTime());
+        return ledger.active() != 0 && (reported || ledger.releaseOf(member) != ledger.active());
     }
 
     /** Returns whether a switch is under way. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.Consistency;
+import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.StateMachine;
 import io.muster.spi.NodeFactory;
@@ -172,6 +173,52 @@ class DisputeScenarioTest {
         writeWithBiasOn("n3");
         assertAllHaveWhatWasTold();
         assertEquals(1, repairs("n3"));
+    }
+
+    @Test
+    void aStandbyThatWaitsForASnapshotDoesNotCountAgainstTheMajority() {
+        returnToADisputeWith(2);
+        assertAllHaveWhatWasTold();
+        assertEquals(1, repairs("n3"));
+    }
+
+    @Test
+    void aReplicaThatWaitsForASnapshotStillCounts() {
+        returnToADisputeWith(1);
+        writeWithBiasOn();
+        assertEquals(0, repairs("n3"));
+        adopt("n1");
+        assertAllHaveWhatWasTold();
+    }
+
+    /** Starts n4 with an entry that it cannot apply, while the others differ and have compacted their logs. */
+    private void returnToADisputeWith(int version) {
+        start(4);
+        told.put("first", sim.node("n4").group(GROUP).<Long>write("first", TIMEOUT));
+        sim.crash("n4");
+        writeWithBiasOn("n3");
+        assertEquals(0, repairs("n3"));
+        List.of("n1", "n2", "n3").forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
+        versions.put("n4", version);
+        sim.restart("n4");
+    }
+
+    @Test
+    void aWipedNodeAnswersNoReadOfAStandby() {
+        start(3);
+        writeWithBiasOn("n2", "n3");
+        sim.ids().forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
+        sim.crash("n3");
+        sim.wipe("n3");
+        sim.restart("n3");
+        sim.runFor(Duration.ofSeconds(5));
+        List.of("n2", "n1").forEach(this::deploy);
+        assertAsksForAChoice("n1");
+        assertThrows(NotReadyException.class, () -> sim.node("n1")
+                .group(GROUP)
+                .read(Consistency.LOCAL, TIMEOUT, () -> Map.copyOf(machines.get("n1").codes)));
+        adopt("n1");
+        assertAllHaveWhatWasTold();
     }
 
     @Test
