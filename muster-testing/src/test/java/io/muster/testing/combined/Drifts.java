@@ -116,7 +116,11 @@ final class Drifts {
     }
 
     /** Lets the drift of a node spread. The ledger of a standby cannot name it, because reads load other states. */
-    void onChosen(String node) {
-        confined.values().removeIf(drift -> drift.node.equals(node));
+    void onChosen(Ledger chosen, boolean standby) {
+        if (standby) {
+            confined.values().removeIf(drift -> drift.node.equals(chosen.node()));
+        } else {
+            confined.remove(chosen.position().drift());
+        }
     }
 }

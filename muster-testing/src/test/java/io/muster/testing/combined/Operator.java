@@ -277,7 +277,7 @@ final class Operator {
                 .getFirst();
         chosen = source;
         run.coverage.count("operator: adopt");
-        run.drifts.onChosen(source);
+        run.drifts.onChosen(cluster.ledger(source), cluster.isStandby(source));
         command(request, "adopt from " + source, admin -> admin.adoptState(Cluster.GROUP, source, TIMEOUT));
         run.moments.reach(Moment.ADOPT, source);
     }
