@@ -169,6 +169,11 @@ public final class ReplicaReads {
                     && options.level() != Consistency.LOCAL) {
                 throw new Declined(UNAVAILABLE, "it is writing a snapshot");
             }
+            // A new or wiped member has at most the entry with the initial members. Its readiness keeps its own callers
+            // away from the empty state, but not the callers of another node.
+            if (group.state().applied() <= 1) {
+                throw new Declined(UNAVAILABLE, "it has not received the state yet");
+            }
             GroupReads reads = group.handle().reads();
             if (query.length > 0) {
                 return encode(reads.readLocally(options, seen, () -> result(group, run(group, query))));
@@ -188,11 +193,6 @@ public final class ReplicaReads {
     }
 
     private static Result result(LocalGroup group, byte[] bytes) {
-        // A new or wiped member has at most the entry with the initial members. Its readiness keeps its own callers
-        // away from the empty state, but not the callers of another node.
-        if (group.state().applied() <= 1) {
-            throw new Declined(UNAVAILABLE, "it has not received the state yet");
-        }
         return new Result(group.state().applied(), StateCopies.logMillis(group.state()), bytes);
     }
 
