@@ -46,8 +46,8 @@
  *
  * <p>Only voters that apply the writes count, so learners, witnesses and standbys do not. A voter that goes on standby
  * during a dispute still counts, because its state may be the right one. A sole voter's state always wins. The log
- * tells who is on standby. A standby that cannot catch up may be unable to announce its release there, so its own
- * report suffices.
+ * tells who is on standby. A member that cannot catch up may be unable to announce its release there, so it also
+ * reports the release with its standing.
  *
  * <p>The table shows three voters of one build. In a checkpoint, the letter stands for the results and the digit for
  * the digest. "?" is a skipped digest, and 0 is that of a state machine that cannot hash. The leader of a large state

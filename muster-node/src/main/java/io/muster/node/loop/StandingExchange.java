@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * <p>The message is a reply with {@link #TOKEN}, which versions without this exchange ignore. Every node that announces
  * a handshake level has the exchange. The message holds the names of the standing's kind and verdict, the exact kind,
- * and whether the member cannot catch up. A peer that reads only the first two knows {@code BLOCKED} and
+ * whether the member cannot catch up, and its release. A peer that reads only the first two knows {@code BLOCKED} and
  * {@code STALLED} as {@code STOPPED}. A healthy group sends no such messages.
  */
 @ConfinedTo("loop")
@@ -113,6 +113,10 @@ final class StandingExchange {
             out.string(sent.verdict().name());
             out.string(sent.kind().name());
             out.bool(behind);
+            out.integer(
+                    group.state() instanceof ReleasedState released
+                            ? released.release().id()
+                            : 0);
             group.node()
                     .send(
                             peer,
@@ -129,7 +133,8 @@ final class StandingExchange {
                     new ReplicaStanding(ReplicaStanding.Kind.valueOf(in.remaining() > 0 ? in.string() : kind), verdict);
             long now = group.environment().nanoTime();
             group.state().peers().record(peer, theirs, now);
-            group.state().peers().recordBehind(peer, in.remaining() > 0 && in.bool(), now);
+            boolean lags = in.remaining() > 0 && in.bool();
+            group.state().peers().recordBehind(peer, lags, in.remaining() > 0 ? in.integer() : 0, now);
         } catch (MalformedValueException | IllegalArgumentException e) {
             System.getLogger(NodeLogger.NAME).log(Level.DEBUG, "ignored an unreadable standing", e);
         }

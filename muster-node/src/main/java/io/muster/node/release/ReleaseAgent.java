@@ -5,6 +5,7 @@ import io.muster.duty.ExponentialBackoff;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.state.ReleaseView;
 import io.muster.node.state.ReleasedState;
+import io.muster.raft.Status;
 import io.muster.release.Preparation;
 import io.muster.release.ReleaseEntry;
 import io.muster.release.ReleaseLedger;
@@ -39,7 +40,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private static final ExponentialBackoff BACKOFF =
             ExponentialBackoff.doubling(Duration.ofSeconds(2), Duration.ofSeconds(64));
 
-    private record Proposed(ReleaseEntry entry, long leader, long at) {}
+    private record Proposed(ReleaseEntry entry, long leader, long at, long logEnd) {}
 
     private final ReleasedGroup group;
     private final long process;
@@ -287,12 +288,16 @@ final class ReleaseAgent implements ReleasedState.Observer {
 
     private synchronized void propose(ReleaseEntry entry) {
         Proposed last = proposed.get(entry.getClass());
-        long leader = group.local().status().leader();
+        Status status = group.local().status();
+        long leader = status.leader();
+        // A node that waits for a snapshot cannot see its entry. Repeating it would fill the log, and keep the group
+        // from the idle comparison that may release the snapshot.
+        boolean behind = last != null && last.logEnd == status.last() && status.leaderCommit() > status.last();
         if (last == null
                 || !last.entry.equals(entry)
                 || last.leader != leader
-                || group.now() - last.at >= RESEND_NANOS) {
-            proposed.put(entry.getClass(), new Proposed(entry, leader, group.now()));
+                || (!behind && group.now() - last.at >= RESEND_NANOS)) {
+            proposed.put(entry.getClass(), new Proposed(entry, leader, group.now(), status.last()));
             group.propose(entry);
         }
     }

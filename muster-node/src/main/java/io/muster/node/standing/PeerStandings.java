@@ -24,13 +24,15 @@ public final class PeerStandings {
         }
     }
 
+    /** When a member last reported that it cannot catch up, and the release that it runs, or 0 if unknown. */
+    private record Lag(long at, long release) {}
+
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
-    // When each member last reported that it cannot catch up.
-    private final Map<Long, Long> behindAt = new ConcurrentHashMap<>();
+    private final Map<Long, Lag> lags = new ConcurrentHashMap<>();
     private final LongPredicate onStandby;
     private volatile boolean commitStalled;
 
-    /** Creates an empty table. {@code onStandby} tells from the log whether a member without a report is on standby. */
+    /** Creates an empty table. {@code onStandby} tells whether a member without a report is on standby. */
     public PeerStandings(LongPredicate onStandby) {
         this.onStandby = onStandby;
     }
@@ -80,22 +82,22 @@ public final class PeerStandings {
     }
 
     /** Records whether a member reports that it cannot catch up. */
-    public void recordBehind(long peer, boolean behind, long now) {
-        behindAt.keySet().removeIf(key -> key == peer || !isBehind(key, now));
+    public void recordBehind(long peer, boolean behind, long release, long now) {
+        lags.keySet().removeIf(key -> key == peer || !isBehind(key, now));
         if (behind) {
-            behindAt.put(peer, now);
+            lags.put(peer, new Lag(now, release));
         }
     }
 
-    /** Returns whether a member reports that it is on standby and cannot catch up. */
-    public boolean isStandbyBehind(long peer, long now) {
-        Report report = reports.get(peer);
-        return report != null && report.standing.isStandby() && isBehind(peer, now);
+    /** Returns whether a member cannot catch up, and runs another release than {@code active}. */
+    public boolean isBehindWithOtherRelease(long peer, long active, long now) {
+        Lag lag = lags.get(peer);
+        return lag != null && lag.release != 0 && lag.release != active && isBehind(peer, now);
     }
 
     /** Returns whether a member cannot catch up, so that it could not replace one that fails. */
     public boolean isBehind(long peer, long now) {
-        Long at = behindAt.get(peer);
-        return at != null && now - at < VALID.toNanos();
+        Lag lag = lags.get(peer);
+        return lag != null && now - lag.at < VALID.toNanos();
     }
 }

@@ -154,8 +154,9 @@ public final class ReleasedState extends GroupStateMachine implements WriteGate 
     public boolean isOnStandby(long member) {
         ReleaseLedger ledger = view.ledger();
         // The log lacks the release of a member that has waited for a snapshot since its start.
-        boolean reported = peers().isStandbyBehind(member, release.nanoTime());
-        return ledger.active() != 0 && (reported || ledger.releaseOf(member) != ledger.active());
+        return ledger.active() != 0
+                && (ledger.releaseOf(member) != ledger.active()
+                        || peers().isBehindWithOtherRelease(member, ledger.active(), release.nanoTime()));
     }
 
     /** Returns whether a switch is under way. */

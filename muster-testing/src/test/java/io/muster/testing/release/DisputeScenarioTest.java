@@ -177,30 +177,86 @@ class DisputeScenarioTest {
 
     @Test
     void aStandbyThatWaitsForASnapshotDoesNotCountAgainstTheMajority() {
-        returnToADisputeWith(2);
+        start(4);
+        disputeWithoutN4();
+        versions.put("n4", 2);
+        sim.restart("n4");
+        assertAllHaveWhatWasTold();
+        assertEquals(1, repairs("n3"));
+    }
+
+    @Test
+    void aStandbyThatWaitsForASnapshotLeavesTheGroupIdle() {
+        start(4);
+        writeWithBiasOn();
+        sim.crash("n4");
+        disputeAndCompact();
+        long before = sim.node("n1").glance(GROUP).lastIndex();
+        versions.put("n4", 2);
+        sim.restart("n4");
+        assertAllHaveWhatWasTold();
+        assertEquals(1, repairs("n3"));
+        long added = sim.node("n1").glance(GROUP).lastIndex() - before;
+        assertTrue(added < 10, added + " entries");
+    }
+
+    @Test
+    void aWipedNodeOfAnotherReleaseDoesNotCountAgainstTheMajority() {
+        start(4);
+        disputeWithoutN4();
+        sim.wipe("n4");
+        versions.put("n4", 2);
+        sim.restart("n4");
         assertAllHaveWhatWasTold();
         assertEquals(1, repairs("n3"));
     }
 
     @Test
     void aReplicaThatWaitsForASnapshotStillCounts() {
-        returnToADisputeWith(1);
+        start(4);
+        disputeWithoutN4();
+        assertN4CountsOnItsReturn();
+    }
+
+    @Test
+    void aStandbyThatHasMissedTheSwitchToItsReleaseCounts() {
+        List.of("n1", "n2", "n3", "n4").forEach(id -> versions.put(id, 0));
+        start(4);
+        versions.clear();
+        for (String id : List.of("n4", "n3", "n2", "n1")) {
+            sim.stop(id);
+            sim.restart(id);
+            awaitReady(id);
+            if (id.equals("n4")) {
+                sim.crash(id);
+            }
+        }
+        sim.runFor(Duration.ofSeconds(6));
+        sim.node("n1").administration().transfer(GROUP, "n1", TIMEOUT);
+        disputeAndCompact();
+        assertN4CountsOnItsReturn();
+    }
+
+    private void assertN4CountsOnItsReturn() {
+        sim.restart("n4");
+        writeWithBiasOn();
         writeWithBiasOn();
         assertEquals(0, repairs("n3"));
         adopt("n1");
         assertAllHaveWhatWasTold();
     }
 
-    /** Starts n4 with an entry that it cannot apply, while the others differ and have compacted their logs. */
-    private void returnToADisputeWith(int version) {
-        start(4);
+    /** Crashes n4 with an entry that it cannot apply after its start. */
+    private void disputeWithoutN4() {
         told.put("first", sim.node("n4").group(GROUP).<Long>write("first", TIMEOUT));
         sim.crash("n4");
+        disputeAndCompact();
+    }
+
+    private void disputeAndCompact() {
         writeWithBiasOn("n3");
         assertEquals(0, repairs("n3"));
         List.of("n1", "n2", "n3").forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
-        versions.put("n4", version);
-        sim.restart("n4");
     }
 
     @Test
