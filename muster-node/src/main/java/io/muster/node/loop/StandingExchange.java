@@ -70,10 +70,19 @@ final class StandingExchange {
         if (!group.state().none() && (repeats || !own.equals(sent))) {
             sent = own;
             sentAt = now;
-            status.get().membership().members().forEach(member -> send(member.key()));
-            group.node().clients().all().forEach(this::send);
+            sendToAll();
         }
         maybeHandOver(own);
+    }
+
+    private void sendToAll() {
+        Status seen = status.get();
+        seen.membership().members().forEach(member -> send(member.key()));
+        // The log of a member that cannot catch up lacks the members that have joined since.
+        if (seen.leader() != 0 && seen.membership().member(seen.leader()) == null) {
+            send(seen.leader());
+        }
+        group.node().clients().all().forEach(this::send);
     }
 
     /**
@@ -92,7 +101,8 @@ final class StandingExchange {
     /** Records whether this member has been unable to store committed entries, or has lacked a usable state. */
     private void followLog(ReplicaStanding own, long now) {
         Status seen = status.get();
-        boolean stores = seen.durable() != durable || seen.durable() >= seen.leaderCommit();
+        // The length of the log proves nothing, because a former leader may hold entries that were never committed.
+        boolean stores = seen.durable() != durable || Math.min(seen.durable(), seen.commit()) >= seen.leaderCommit();
         if (stores && !own.differs() && own.kind() != ReplicaStanding.Kind.OVERTAKEN) {
             followedAt = now;
         }

@@ -35,6 +35,7 @@ final class ReleaseAgent implements ReleasedState.Observer {
     private static final Duration BUSY = Duration.ofMillis(50);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final long RESEND_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long RESEND_BEHIND_NANOS = Duration.ofSeconds(15).toNanos();
     private static final long ABSENCE_NANOS = Duration.ofSeconds(2).toNanos();
     private static final long PATIENCE_MILLIS_MIN = 4_000;
     private static final ExponentialBackoff BACKOFF =
@@ -290,13 +291,13 @@ final class ReleaseAgent implements ReleasedState.Observer {
         Proposed last = proposed.get(entry.getClass());
         Status status = group.local().status();
         long leader = status.leader();
-        // A node that waits for a snapshot cannot see its entry. Repeating it would fill the log, and keep the group
-        // from the idle comparison that may release the snapshot.
-        boolean behind = last != null && last.logEnd == status.last() && status.leaderCommit() > status.last();
+        // A node that waits for a snapshot cannot see whether the leader took its entry. Frequent repetitions would
+        // fill the log, and keep the group from the idle comparison that may release the snapshot.
+        boolean behind = last != null && last.logEnd == status.last() && status.leaderCommit() > status.commit();
         if (last == null
                 || !last.entry.equals(entry)
                 || last.leader != leader
-                || (!behind && group.now() - last.at >= RESEND_NANOS)) {
+                || group.now() - last.at >= (behind ? RESEND_BEHIND_NANOS : RESEND_NANOS)) {
             proposed.put(entry.getClass(), new Proposed(entry, leader, group.now(), status.last()));
             group.propose(entry);
         }

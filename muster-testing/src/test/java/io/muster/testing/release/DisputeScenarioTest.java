@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.Consistency;
+import io.muster.MusterException;
 import io.muster.NotReadyException;
 import io.muster.ServiceException;
 import io.muster.StateMachine;
@@ -53,10 +54,16 @@ class DisputeScenarioTest {
     private final Map<String, Vouchers> machines = new TreeMap<>();
     private final Map<String, Long> told = new TreeMap<>();
     private SimNodes sim;
+    private String leader = "n1";
 
     private void start(int nodes) {
+        start(nodes, nodes);
+    }
+
+    private void start(int nodes, int initialVoters) {
         sim = SimNodes.builder(3)
                 .nodes(nodes)
+                .founders(initialVoters)
                 .prepare(SimWorld::compareReplicas)
                 .property("muster.release", "auto")
                 .property("muster.election-timeout", "1s")
@@ -66,7 +73,7 @@ class DisputeScenarioTest {
                     return Map.of(GROUP, NodeFactory.installed().typed(machines.get(id)));
                 })
                 .start();
-        sim.ids().forEach(this::awaitReady);
+        running().forEach(this::awaitReady);
         sim.node("n1").administration().transfer(GROUP, "n1", TIMEOUT);
     }
 
@@ -75,18 +82,22 @@ class DisputeScenarioTest {
         sim.close();
     }
 
+    private List<String> running() {
+        return sim.ids().stream().filter(sim::isRunning).toList();
+    }
+
     private void awaitReady(String id) {
         sim.runUntil(
                 id + " to be ready", TIMEOUT, () -> sim.node(id).glance(GROUP).ready());
     }
 
-    /** Writes through the leader n1, while each of the given nodes has a bias of its own. */
+    /** Writes through the leader, while each of the given nodes has a bias of its own. */
     private void writeWithBiasOn(String... biased) {
         for (int i = 0; i < biased.length; i++) {
             machines.get(biased[i]).bias = 1000L * (i + 1);
         }
         String customer = "customer " + told.size();
-        told.put(customer, sim.node("n1").group(GROUP).<Long>write(customer, TIMEOUT));
+        told.put(customer, sim.node(leader).group(GROUP).<Long>write(customer, TIMEOUT));
         sim.runFor(Duration.ofMillis(300));
         machines.values().forEach(machine -> machine.bias = 0);
         sim.runFor(Duration.ofSeconds(6));
@@ -105,9 +116,9 @@ class DisputeScenarioTest {
     }
 
     private void assertAllHaveWhatWasTold() {
-        sim.ids().forEach(this::awaitReady);
+        running().forEach(this::awaitReady);
         sim.runFor(Duration.ofSeconds(6));
-        for (String id : sim.ids()) {
+        for (String id : running()) {
             assertEquals(
                     told,
                     sim.node(id)
@@ -153,7 +164,7 @@ class DisputeScenarioTest {
     void aWipedNodeGetsNoDisputedState() {
         start(5);
         writeWithBiasOn("n2", "n3", "n4");
-        sim.ids().forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
+        compact();
         sim.crash("n5");
         sim.wipe("n5");
         sim.restart("n5");
@@ -198,6 +209,82 @@ class DisputeScenarioTest {
         assertEquals(1, repairs("n3"));
         long added = sim.node("n1").glance(GROUP).lastIndex() - before;
         assertTrue(added < 10, added + " entries");
+    }
+
+    @Test
+    void aStandbyWithALongUncommittedTailDoesNotCountAgainstTheMajority() {
+        start(4);
+        sim.node("n1").administration().transfer(GROUP, "n4", TIMEOUT);
+        told.put("first", sim.node("n4").group(GROUP).<Long>write("first", TIMEOUT));
+        sim.partition("n4");
+        for (int i = 0; i < 100; i++) {
+            var unused = sim.node("n4").group(GROUP).writeAsync("uncommitted " + i, TIMEOUT);
+            sim.runFor(Duration.ofMillis(3));
+        }
+        long tail = sim.node("n4").glance(GROUP).lastIndex();
+        sim.crash("n4");
+        sim.heal();
+        sim.runFor(Duration.ofSeconds(5));
+        sim.node("n1").administration().transfer(GROUP, "n1", TIMEOUT);
+        disputeAndCompact();
+        versions.put("n4", 2);
+        sim.restart("n4");
+        assertAllHaveWhatWasTold();
+        assertEquals(1, repairs("n3"));
+        assertTrue(sim.node("n1").glance(GROUP).lastIndex() < tail, "the log must end before the tail");
+    }
+
+    @Test
+    void aStandbyReportsItsReleaseToALeaderThatItsLogLacks() {
+        start(6, 4);
+        told.put("first", sim.node("n4").group(GROUP).<Long>write("first", TIMEOUT));
+        sim.crash("n4");
+        replace("n1", "n5");
+        replace("n2", "n6");
+        leader = "n5";
+        sim.node(leader).administration().transfer(GROUP, leader, TIMEOUT);
+        disputeAndCompact();
+        versions.put("n4", 2);
+        sim.restart("n4");
+        assertAllHaveWhatWasTold();
+        assertEquals(1, repairs("n3"));
+    }
+
+    private void replace(String removed, String added) {
+        sim.restart(added);
+        awaitReady(added);
+        sim.runFor(Duration.ofSeconds(5));
+        sim.node(added).administration().remove(removed, TIMEOUT);
+        sim.crash(removed);
+        sim.runFor(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void aStandbyThatWaitsForASnapshotRepeatsARefusedReleaseEntry() {
+        start(4);
+        writeWithBiasOn();
+        sim.crash("n4");
+        writeWithBiasOn("n2", "n3");
+        compact();
+        // The leader refuses entries while it waits for the target of a transfer.
+        sim.pause("n2", TIMEOUT);
+        versions.put("n4", 2);
+        sim.restart("n4");
+        assertThrows(
+                MusterException.class,
+                () -> sim.node("n1").administration().transfer(GROUP, "n2", Duration.ofSeconds(1)));
+        sim.crash("n2");
+        sim.restart("n2");
+        sim.runFor(Duration.ofSeconds(5));
+        assertFalse(isLoggedAsStandby("n4"));
+        sim.runUntil("the repeated entry", TIMEOUT, () -> isLoggedAsStandby("n4"));
+        adopt("n1");
+        assertAllHaveWhatWasTold();
+    }
+
+    private boolean isLoggedAsStandby(String id) {
+        return sim.node("n1").administration().release(GROUP).orElseThrow().nodes().stream()
+                .anyMatch(node -> node.id().equals(id) && node.standby());
     }
 
     @Test
@@ -256,14 +343,18 @@ class DisputeScenarioTest {
     private void disputeAndCompact() {
         writeWithBiasOn("n3");
         assertEquals(0, repairs("n3"));
-        List.of("n1", "n2", "n3").forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
+        compact();
+    }
+
+    private void compact() {
+        running().forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
     }
 
     @Test
     void aWipedNodeAnswersNoReadOfAStandby() {
         start(3);
         writeWithBiasOn("n2", "n3");
-        sim.ids().forEach(id -> sim.node(id).administration().compact(GROUP, TIMEOUT));
+        compact();
         sim.crash("n3");
         sim.wipe("n3");
         sim.restart("n3");
