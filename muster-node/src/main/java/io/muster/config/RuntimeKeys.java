@@ -141,9 +141,9 @@ public final class RuntimeKeys {
     public static final ConfigKey<Optional<String>> RELEASE = KEYS.text("muster.release")
             .optional("`auto` in a new cluster; any other keeps its mode")
             .describe("`auto` lets a deployment change replicated beans: only nodes with the same code"
-                    + " apply writes, and the group switches to new code when at least half of the voters run"
-                    + " it. `off` starts a cluster without releases. Any other text means `auto`, and counts as part of"
-                    + " the code.");
+                    + " apply writes, and the group switches to new code when at least half of the voters with"
+                    + " state run it. `off` starts a cluster without releases. Any other text means `auto`, and counts"
+                    + " as part of the code.");
 
     public static final ConfigKey<String> CONFIG_UNKNOWN = KEYS.choice("muster.config.unknown", "error", "warn")
             .byDefault("error")
