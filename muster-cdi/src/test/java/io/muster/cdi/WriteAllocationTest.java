@@ -44,6 +44,10 @@ final class WriteAllocationTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
                         "-XX:+UseSerialGC",
+                        // In some starts, the compiler judges a call in Buffer's constructor as rare. It then removes
+                        // no buffer for the rest of the process, whatever Muster's code does.
+                        "-XX:CompileCommand=inline,java.nio.ByteBuffer::limit",
+                        "-XX:CompileCommand=inline,java.nio.ByteBuffer::position",
                         "-cp",
                         System.getProperty("java.class.path"),
                         WriteAllocationTest.class.getName())
