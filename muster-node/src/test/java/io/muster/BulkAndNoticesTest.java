@@ -1,6 +1,5 @@
 package io.muster;
 
-import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.spi.CommandHandler;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Bulk writes, notices, the batch hook and the host on a node with real threads. */
 @Tag("slow")
 class BulkAndNoticesTest {
-    private static final Duration TIMEOUT = ofSeconds(20);
+    private static final Duration TIMEOUT = Timeouts.seconds(20);
     private static final WriteOptions OPTIONS = WriteOptions.of(TIMEOUT);
 
     static class Sum implements StateMachine<Integer, Integer> {
@@ -63,7 +63,7 @@ class BulkAndNoticesTest {
         }
 
         String next() throws InterruptedException {
-            return calls.poll(20, SECONDS);
+            return calls.poll(Timeouts.scale(20), SECONDS);
         }
     }
 
@@ -119,7 +119,7 @@ class BulkAndNoticesTest {
             recorder.next();
             BulkResult<byte[]> results = node.group("default")
                     .submitAll(List.of(new byte[1], new byte[0], new byte[2]), OPTIONS)
-                    .get(20, SECONDS);
+                    .get(Timeouts.scale(20), SECONDS);
             assertInstanceOf(CommandRejectedException.class, results.failure(1).orElseThrow());
             assertArrayEquals(new byte[2], results.get(2));
             assertEquals(results.index() + ":1", recorder.next());
@@ -190,7 +190,7 @@ class BulkAndNoticesTest {
             try {
                 for (int i = 0; i < 8; i++) {
                     var unused = node.group("g" + i).submit(new byte[1], OPTIONS);
-                    assertEquals("g" + i, blocked.poll(20, SECONDS));
+                    assertEquals("g" + i, blocked.poll(Timeouts.scale(20), SECONDS));
                 }
                 assertEquals(1, node.group("muster-locks").<Integer>write(1, TIMEOUT));
             } finally {

@@ -3,6 +3,7 @@ package io.muster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A write that fills the heap of a JVM that then exits, in processes of their own. */
 @Tag("deep")
 class ExitOnFullHeapTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration TIMEOUT = Timeouts.seconds(40);
     private static final int EXITED_ON_FULL_HEAP = 3;
 
     static class Hoard implements StateMachine<String, Integer> {
@@ -86,7 +87,7 @@ class ExitOnFullHeapTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            assertTrue(process.waitFor(2, TimeUnit.MINUTES));
+            assertTrue(process.waitFor(Timeouts.scale(2), TimeUnit.MINUTES));
             String output = Files.readString(log);
             assertEquals(status, process.exitValue(), output);
             return output;

@@ -3,6 +3,7 @@ package io.muster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The places in a state machine at which an error can arise, and what a voided command leaves behind. */
 @Tag("slow")
 class VoidedCommandTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Timeouts.seconds(10);
     private static final List<String> STORE = new CopyOnWriteArrayList<>();
 
     static class Audit implements StateMachine<String, Integer> {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplicationFailedException;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -66,15 +66,15 @@ class CallsTest {
 
     @Test
     void stageCompletesWithTheResult() throws Exception {
-        assertEquals(4, stock.receiveAsync("async", 4).toCompletableFuture().get(5, TimeUnit.SECONDS));
-        assertEquals(4, stock.levelAsync("async").toCompletableFuture().get(5, TimeUnit.SECONDS));
+        assertEquals(4, stock.receiveAsync("async", 4).toCompletableFuture().get(Timeouts.scale(5), TimeUnit.SECONDS));
+        assertEquals(4, stock.levelAsync("async").toCompletableFuture().get(Timeouts.scale(5), TimeUnit.SECONDS));
     }
 
     @Test
     void stageThatIsNotCompleteIsAFailureAndNotAWait() {
         ExecutionException thrown = assertThrows(
                 ExecutionException.class,
-                () -> stock.neverComplete().toCompletableFuture().get(5, TimeUnit.SECONDS));
+                () -> stock.neverComplete().toCompletableFuture().get(Timeouts.scale(5), TimeUnit.SECONDS));
         assertInstanceOf(ApplicationFailedException.class, thrown.getCause());
     }
 
@@ -122,7 +122,7 @@ class CallsTest {
     void clusterAndLeadershipSpeakOfThisNode() {
         Cluster cluster = container.get(Cluster.class);
         assertEquals("n1", cluster.self());
-        assertEquals("n1", container.get(Leadership.class).awaitLeader(Duration.ofSeconds(5)));
+        assertEquals("n1", container.get(Leadership.class).awaitLeader(Timeouts.seconds(5)));
         assertTrue(container.get(Leadership.class).of("default").isLeader());
         assertEquals("n1", cluster.leader().orElseThrow().id());
     }

@@ -11,10 +11,10 @@ import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -145,7 +145,7 @@ class ClientContainerTest {
                     assertThrows(IllegalArgumentException.class, () -> ledger.share(0))
                             .getMessage());
             assertThrows(NotLeaderException.class, ledger::clearAtLeader);
-            assertEquals("n1", client.get(Leadership.class).awaitLeader(Duration.ofSeconds(20)));
+            assertEquals("n1", client.get(Leadership.class).awaitLeader(Timeouts.seconds(20)));
             assertFalse(client.get(Leadership.class).isLeader());
         }
     }
@@ -158,7 +158,7 @@ class ClientContainerTest {
             for (int round = 0; round < 3; round++) {
                 int before = cache.invalidations();
                 member.get(Ledger.class).add(1);
-                Await.until("EventsMissed", Duration.ofSeconds(20), () -> cache.invalidations() > before);
+                Await.until("EventsMissed", Timeouts.seconds(20), () -> cache.invalidations() > before);
             }
         }
     }

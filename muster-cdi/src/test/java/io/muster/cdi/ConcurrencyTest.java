@@ -3,6 +3,7 @@ package io.muster.cdi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.Consistency;
+import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,13 +76,13 @@ class ConcurrencyTest {
             }
             try {
                 for (Future<?> writer : writers) {
-                    writer.get(60, TimeUnit.SECONDS);
+                    writer.get(Timeouts.scale(60), TimeUnit.SECONDS);
                 }
             } finally {
                 done.set(true);
             }
             for (Future<Integer> reader : readers) {
-                assertEquals(0, reader.get(60, TimeUnit.SECONDS));
+                assertEquals(0, reader.get(Timeouts.scale(60), TimeUnit.SECONDS));
             }
             assertEquals(
                     1 + WRITERS * WRITES,

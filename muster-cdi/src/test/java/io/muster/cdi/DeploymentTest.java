@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Priority;
 import jakarta.decorator.Decorator;
@@ -16,7 +17,6 @@ import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Inject;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -184,7 +184,7 @@ class DeploymentTest {
     void applicationWithoutReplicatedBeansHasACluster() {
         try (Container container = Container.of()) {
             assertEquals(List.of("default"), container.get(Cluster.class).groups());
-            assertEquals("n1", container.get(Leadership.class).awaitLeader(Duration.ofSeconds(10)));
+            assertEquals("n1", container.get(Leadership.class).awaitLeader(Timeouts.seconds(10)));
         }
     }
 

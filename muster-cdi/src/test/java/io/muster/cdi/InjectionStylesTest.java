@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -126,7 +127,7 @@ class InjectionStylesTest {
             Sales sales = container.get(Sales.class);
             assertEquals(Duration.ofMinutes(5), sales.sell(3));
             assertThrows(IllegalStateException.class, () -> sales.sell(60));
-            container.get(Cluster.class).administration().snapshot("default", Duration.ofSeconds(20));
+            container.get(Cluster.class).administration().snapshot("default", Timeouts.seconds(20));
             sales.sell(1);
             assertEquals("2 for 8 EUR", sales.report());
             assertEquals(List.of(), warnings.with("MUSTER-11"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
 import io.muster.ClusterEvent;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -85,7 +86,7 @@ class LastEventsTest {
 
     private static boolean step() {
         try {
-            return STEPS.tryAcquire(60, TimeUnit.SECONDS);
+            return STEPS.tryAcquire(Timeouts.scale(60), TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -10,6 +10,7 @@ import io.muster.CommandId;
 import io.muster.CommandTimeoutException;
 import io.muster.NotReadyException;
 import io.muster.cdi.extension.MusterLifecycle;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
@@ -100,12 +101,12 @@ class LifecycleTest {
     @Test
     void eventsOfTheClusterReachObserversOfBothKindsAndConditionsTellTheSame() throws Exception {
         try (Container container = Container.of(Listener.class)) {
-            ClusterEvent event = SYNC.poll(10, TimeUnit.SECONDS);
+            ClusterEvent event = SYNC.poll(Timeouts.scale(10), TimeUnit.SECONDS);
             assertInstanceOf(ClusterEvent.LeadershipAcquired.class, event);
-            assertTrue(ASYNC.poll(10, TimeUnit.SECONDS) != null);
+            assertTrue(ASYNC.poll(Timeouts.scale(10), TimeUnit.SECONDS) != null);
             Cluster cluster = container.get(Cluster.class);
             assertEquals(List.of("default"), cluster.groups());
-            assertEquals(event.term(), cluster.when().isLeader().get(10, TimeUnit.SECONDS));
+            assertEquals(event.term(), cluster.when().isLeader().get(Timeouts.scale(10), TimeUnit.SECONDS));
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterEvent;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
@@ -43,7 +44,7 @@ class ObserverFailureTest {
         try (Container container = Container.of(Failing.class)) {
             Set<String> messages = new TreeSet<>();
             for (int i = 0; i < 3; i++) {
-                messages.add(String.valueOf(logged.poll(10, TimeUnit.SECONDS)));
+                messages.add(String.valueOf(logged.poll(Timeouts.scale(10), TimeUnit.SECONDS)));
             }
             assertEquals(Set.of("sync", "first", "second"), messages);
             assertTrue(container.get(Leadership.class).isLeader());

@@ -9,6 +9,7 @@ import io.muster.Backup;
 import io.muster.ClusterEvent;
 import io.muster.Sensitive;
 import io.muster.spi.BackupTarget;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("deep")
 class OperationsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Timeouts.seconds(20);
 
     public record Card(String holder, @Sensitive String number) {}
 

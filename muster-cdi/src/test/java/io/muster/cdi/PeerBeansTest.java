@@ -10,11 +10,11 @@ import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.spi.PeerAuthenticator.Verdict;
 import io.muster.spi.PeerDiscovery;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.enterprise.inject.Produces;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,7 @@ class PeerBeansTest {
                         Zones.class,
                         Registry.class)) {
             Cluster node = container.get(Cluster.class);
-            assertEquals("n1", container.get(Leadership.class).awaitLeader(Duration.ofSeconds(30)));
+            assertEquals("n1", container.get(Leadership.class).awaitLeader(Timeouts.seconds(30)));
             assertEquals(Map.of("zone", List.of("eu"), "copy", List.of("eu")), node.claims("n1"));
             assertEquals(1, node.metrics().get("muster_discovery_addresses"));
         }

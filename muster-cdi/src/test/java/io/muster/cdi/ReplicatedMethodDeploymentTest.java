@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.guard.MissingExtensionInterceptor;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -99,7 +99,7 @@ class ReplicatedMethodDeploymentTest {
             try (Container container = Container.with(Map.of("muster.data.dir", directory.toString()), release)) {
                 assertEquals(++votes, container.get(release).applyAsInt("Ada"));
                 if (snapshots) {
-                    container.get(Cluster.class).administration().snapshot("default", Duration.ofSeconds(30));
+                    container.get(Cluster.class).administration().snapshot("default", Timeouts.seconds(30));
                 }
             }
         }

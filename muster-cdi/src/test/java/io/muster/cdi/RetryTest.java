@@ -10,6 +10,7 @@ import io.muster.CommandTimeoutException;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
@@ -93,7 +94,7 @@ class RetryTest {
                     answer.completeExceptionally(e);
                 }
             });
-            return answer.get(10, TimeUnit.SECONDS);
+            return answer.get(Timeouts.scale(10), TimeUnit.SECONDS);
         }
     }
 
@@ -205,7 +206,7 @@ class RetryTest {
     static void start() {
         container = Container.of(Slow.class, Retrying.class, OtherThread.class, Overtaking.class, TooLate.class);
         slow = container.get(Slow.class);
-        container.get(Leadership.class).awaitLeader(Duration.ofSeconds(10));
+        container.get(Leadership.class).awaitLeader(Timeouts.seconds(10));
     }
 
     @AfterAll
@@ -308,7 +309,7 @@ class RetryTest {
     void aRefusalSaysNothingOfATryThatIsStillUnderWay() {
         CompletionStage<Integer> stage = slow.addLengthLater("four");
         ExecutionException failed = assertThrows(
-                ExecutionException.class, () -> stage.toCompletableFuture().get(10, TimeUnit.SECONDS));
+                ExecutionException.class, () -> stage.toCompletableFuture().get(Timeouts.scale(10), TimeUnit.SECONDS));
         GATE.release(10);
         assertEquals(before + 4, slow.add(0));
         assertEquals(
@@ -365,12 +366,12 @@ class RetryTest {
     void asynchronousCallIsRepeatedUnderTheIdOfItsFailure() throws Exception {
         CompletionStage<Integer> stage = CallOptions.within(SOON).call(() -> slow.addLater(17));
         ExecutionException failed = assertThrows(
-                ExecutionException.class, () -> stage.toCompletableFuture().get(10, TimeUnit.SECONDS));
+                ExecutionException.class, () -> stage.toCompletableFuture().get(Timeouts.scale(10), TimeUnit.SECONDS));
         MusterException failure = assertInstanceOf(MusterException.class, failed.getCause());
         GATE.release(10);
         CompletionStage<Integer> again =
                 CallOptions.retry(failure.commandId().orElseThrow()).call(() -> slow.addLater(17));
-        assertEquals(before + 17, again.toCompletableFuture().get(10, TimeUnit.SECONDS));
+        assertEquals(before + 17, again.toCompletableFuture().get(Timeouts.scale(10), TimeUnit.SECONDS));
         assertEquals(before + 17, slow.total());
     }
 }

@@ -11,6 +11,7 @@ import io.muster.Conditions;
 import io.muster.NotReadyException;
 import io.muster.Outcome;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A version with more writes takes the place of the one before, node by node, while callers go on. */
 @Tag("deep")
 class RollingReleaseTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     @TempDir
     Path directory;
@@ -96,7 +97,7 @@ class RollingReleaseTest {
 
         @Nullable
         Throwable refusal() {
-            return assertThrows(ExecutionException.class, () -> taken.get(30, TimeUnit.SECONDS))
+            return assertThrows(ExecutionException.class, () -> taken.get(Timeouts.scale(30), TimeUnit.SECONDS))
                     .getCause();
         }
     }

@@ -15,6 +15,7 @@ import io.muster.NotLeaderException;
 import io.muster.Outcome;
 import io.muster.cdi.Stock.OutOfStock;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.Test;
 /** Three applications in one process on loopback: what a caller sees does not depend on the node that it calls. */
 @Tag("slow")
 class ThreeContainersTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final AtomicInteger INTERCEPTED = new AtomicInteger();
 
     private final List<FreePort> ports = new ArrayList<>();
@@ -155,7 +156,8 @@ class ThreeContainersTest {
                     assertThrows(Stock.Unknown.class, () -> stock.fail("own")).number());
             expected += 1;
             assertEquals(
-                    expected, stock.receiveAsync("A1", 1).toCompletableFuture().get(20, TimeUnit.SECONDS));
+                    expected,
+                    stock.receiveAsync("A1", 1).toCompletableFuture().get(Timeouts.scale(20), TimeUnit.SECONDS));
             assertEquals(expected, stock.level("A1"));
         }
         for (Container container : containers) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.CommandRejectedException;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -226,7 +227,7 @@ class ValuesTest {
 
     @Test
     void failedStagesFailAtTheCallerWithTheirOwnType() throws Exception {
-        assertEquals(1, bean.later(false).toCompletableFuture().get(10, TimeUnit.SECONDS));
+        assertEquals(1, bean.later(false).toCompletableFuture().get(Timeouts.scale(10), TimeUnit.SECONDS));
         assertEquals(
                 "later",
                 assertInstanceOf(Wrapped.class, failure(bean.later(true))).getMessage());
@@ -236,7 +237,7 @@ class ValuesTest {
 
     private static Throwable failure(CompletionStage<?> stage) {
         ExecutionException failed = assertThrows(
-                ExecutionException.class, () -> stage.toCompletableFuture().get(10, TimeUnit.SECONDS));
+                ExecutionException.class, () -> stage.toCompletableFuture().get(Timeouts.scale(10), TimeUnit.SECONDS));
         return requireNonNull(failed.getCause());
     }
 

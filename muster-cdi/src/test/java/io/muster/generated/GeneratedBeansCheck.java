@@ -9,6 +9,7 @@ import io.muster.cdi.extension.MusterExtension;
 import io.muster.generated.Program.Mistake;
 import io.muster.lite.LiteExtension;
 import io.muster.testing.Sim;
+import io.muster.testing.scale.SeedRange;
 import jakarta.enterprise.inject.spi.Extension;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * on three nodes, also after a snapshot and a crash of all. The answers include the denials and the effects so far.
  * The checks are strict, and a program without a mistake gets no error and no warning.
  *
- * <p>{@code muster.beans.seed} and {@code muster.beans.count} select the programs. A failure keeps their sources.
+ * <p>Each seed is one program. A failure keeps their sources.
  */
 @Tag("slow")
 abstract class GeneratedBeansCheck {
@@ -66,12 +67,12 @@ abstract class GeneratedBeansCheck {
 
     private final List<String> failures = new ArrayList<>();
     private final boolean lite;
-    private final int count;
+    private final SeedRange seeds;
 
     /** Each front end has a subclass, so that two JVMs share the work. */
-    GeneratedBeansCheck(boolean lite, boolean deep) {
+    GeneratedBeansCheck(boolean lite, SeedRange seeds) {
         this.lite = lite;
-        this.count = Integer.getInteger("muster.beans.count", deep ? 1_000 : 25);
+        this.seeds = seeds;
     }
 
     @Test
@@ -83,8 +84,9 @@ abstract class GeneratedBeansCheck {
                 Files.createDirectories(directory.resolve("library/META-INF"))
                         .resolve("microprofile-config.properties"),
                 CHECKS + "=" + System.getProperty(CHECKS, "strict"));
-        // Each front end gets other programs, unless a seed is given.
-        long first = Long.getLong("muster.beans.seed", lite ? 1L + count : 1);
+        int count = seeds.count();
+        // Each front end gets other programs, unless seeds are given.
+        long first = seeds.first() + (lite && seeds.fixed() ? count : 0);
         for (long from = first; from < first + count; from += BATCH) {
             List<Program> programs = LongStream.range(from, Math.min(from + BATCH, first + count))
                     .mapToObj(Program::of)
@@ -162,7 +164,10 @@ abstract class GeneratedBeansCheck {
             }
         }
         if (failure != null && failures.size() == known) {
-            failures.add(programs + ": " + failure.lines().limit(5).collect(Collectors.joining(" ")));
+            failures.add(programs + ": " + failure.lines().limit(5).collect(Collectors.joining(" "))
+                    + "\nrepeat it with "
+                    + SeedRange.command(
+                            getClass().getSimpleName(), programs.getFirst().seed()));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.generated.ShopEdition.Edit;
+import io.muster.testing.scale.SeedRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,9 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class GeneratedDeploymentsTest {
-    private static final int EDITS =
-            Integer.getInteger("muster.edits.count", Boolean.getBoolean("muster.deep") ? 1_000 : 5);
-    private static final int EDITS_PER_SEED = 25;
+    private static final SeedRange SEEDS = SeedRange.of(1, 40);
+    private static final int EDITS_PER_SEED = SEEDS.fixed() && SEEDS.count() == 1 ? 5 : 25;
 
     @TempDir
     Path directory;
@@ -41,11 +41,10 @@ class GeneratedDeploymentsTest {
     @Test
     void everyReceiptStaysTrueOrTheDeploymentStops() throws Exception {
         ShopBuilds builds = new ShopBuilds(directory);
-        long seed = Long.getLong("muster.edits.seed", 1);
-        for (int left = EDITS; left > 0; left -= EDITS_PER_SEED) {
-            run(builds, seed++, Math.min(left, EDITS_PER_SEED));
+        for (long seed : SEEDS.toArray()) {
+            run(builds, seed, EDITS_PER_SEED);
         }
-        System.out.println(EDITS + " edits: " + outcomes);
+        System.out.println(SEEDS.count() * EDITS_PER_SEED + " edits: " + outcomes);
     }
 
     @Test
@@ -88,7 +87,9 @@ class GeneratedDeploymentsTest {
             }
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError(
-                    "-Dmuster.edits.seed=" + seed + ": " + undeployed + " after " + old.edition() + ": " + e, e);
+                    undeployed + " after " + old.edition() + ": " + e + "\nrepeat it with "
+                            + SeedRange.command("GeneratedDeploymentsTest", seed),
+                    e);
         } finally {
             Stream.of(rolling, crashing, restored).filter(Objects::nonNull).forEach(ShopCluster::close);
             old.close();

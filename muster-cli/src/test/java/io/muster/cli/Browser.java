@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.json.Json;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +94,7 @@ final class Browser implements AutoCloseable {
         HttpResponse<String> response = http.sendAsync(
                         HttpRequest.newBuilder(
                                         URI.create("http://127.0.0.1:" + port.number() + "/session" + session + path))
-                                .timeout(Duration.ofMinutes(2))
+                                .timeout(Timeouts.minutes(2))
                                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString())

@@ -6,6 +6,7 @@ import io.muster.StateMachine;
 import io.muster.json.Json;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes in this JVM, and the command line and HTTP to reach them. */
 final class TestCluster implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Timeouts.seconds(60);
 
     private final Map<String, TestNode> nodes = new ConcurrentHashMap<>();
     private final Map<String, FreePort> ports = new ConcurrentHashMap<>();

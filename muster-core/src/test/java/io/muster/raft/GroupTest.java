@@ -111,7 +111,8 @@ class GroupTest {
     void logsNeverDivergeUnderMembershipChanges() {
         int committed = 0;
         int begun = 0;
-        for (long seed = 0; seed < 200; seed++) {
+        long first = Long.parseLong(System.getProperty("muster.test.seeds", "0").replaceFirst("\\D.*", ""));
+        for (long seed = first; seed < first + 200; seed++) {
             ToyGroup group = new ToyGroup(3, 4, seed, Probe.TIMING);
             for (int round = 0; round < 80; round++) {
                 group.loss = group.random.nextInt(3) == 0 ? group.random.nextDouble() * 0.4 : 0;

@@ -7,6 +7,7 @@ import io.helidon.microprofile.scheduling.FixedRate;
 import io.helidon.microprofile.scheduling.Scheduled;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("deep")
 class AdoptedSchedulesIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final List<String> NAMES = List.of("cron", "rate");
 
     @TempDir

@@ -12,6 +12,7 @@ import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.process.Run;
 import io.muster.testing.process.Workload;
 import io.muster.testing.process.nemesis.KillAll;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ClusterIT {
     private static final int KILLS = Integer.getInteger("muster.kills", 3);
-    private static final Run.Load LOAD = new Run.Load(8, Duration.ofMillis(10), Duration.ofSeconds(12), 1);
+    private static final Run.Load LOAD = new Run.Load(8, Duration.ofMillis(10), Timeouts.seconds(12), 1);
     private static final int WRITES = 200;
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
@@ -50,7 +51,7 @@ class ClusterIT {
             cluster.awaitEqualDigests();
             for (NodeProcess node : cluster.nodes()) {
                 assertFalse(node.printed().contains("[group=muster-shard-"), node::printed);
-                assertTrue(node.stop(Duration.ofSeconds(30)));
+                assertTrue(node.stop(Timeouts.seconds(30)));
                 assertFalse(node.printed().matches("(?s).*(SEVERE|exporter has failed).*"), node::printed);
             }
         }
@@ -70,7 +71,7 @@ class ClusterIT {
         assertFalse(session.get().isEmpty());
         for (String level : List.of("linearizable", "lease", "bounded")) {
             for (NodeProcess node : nodes) {
-                Await.until("a young state", Duration.ofSeconds(10), () -> "v300"
+                Await.until("a young state", Timeouts.seconds(10), () -> "v300"
                         .equals(node.http().get("/kv/mine?consistency=" + level).field("value")));
             }
         }
@@ -236,7 +237,7 @@ class ClusterIT {
                 other.kill();
             }
             long alone = System.nanoTime();
-            Await.until("readiness is DOWN", ELECTION_TIMEOUT.multipliedBy(4), left::reportsNotReady);
+            Await.until("readiness is DOWN", ELECTION_TIMEOUT.multipliedBy(Timeouts.scale(4)), left::reportsNotReady);
             figures("loss of the quorum to readiness DOWN", "ms", List.of((System.nanoTime() - alone) / 1_000_000));
             String ready = left.http().get("/health/ready").body();
             assertTrue(ready.contains("reason"), ready);
@@ -246,7 +247,7 @@ class ClusterIT {
             assertEquals("v", left.http().get("/kv/k?consistency=local").field("value"));
             assertEquals(200, left.http().get("/health/live").code());
             cluster.others(left).getFirst().start();
-            Await.until("readiness is UP again", Duration.ofSeconds(60), left::ready);
+            Await.until("readiness is UP again", Timeouts.seconds(60), left::ready);
             assertEquals("v", left.http().get("/kv/k").field("value"), "a refused write must not appear");
         }
     }
@@ -263,8 +264,8 @@ class ClusterIT {
             followers.getFirst().pause();
             figures("the same while the other follower is stopped", "us", writeAll(followers.getLast(), "k", WRITES));
             followers.getFirst().resume();
-            Await.until("the follower is back", Duration.ofSeconds(30), followers.getFirst()::ready);
-            assertTrue(leader.stop(Duration.ofSeconds(20)), "SIGTERM must end the process");
+            Await.until("the follower is back", Timeouts.seconds(30), followers.getFirst()::ready);
+            assertTrue(leader.stop(Timeouts.seconds(20)), "SIGTERM must end the process");
             assertFalse(leader.alive());
             for (int i = 0; i < WRITES; i++) {
                 assertEquals("v", followers.getFirst().http().get("/kv/k" + i).field("value"));

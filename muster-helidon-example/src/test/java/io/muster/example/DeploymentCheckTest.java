@@ -10,6 +10,7 @@ import io.muster.service.job.JobOptions;
 import io.muster.service.workflow.StartOptions;
 import io.muster.testing.BackupCheck;
 import io.muster.testing.BackupReport;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class DeploymentCheckTest {
                             "reminder",
                             new TenantJobs.Mail("acme", "ada"),
                             StartOptions.DEFAULT.withDelay(Duration.ofDays(1)));
-            return services.node().administration().backup(directory.resolve("backups"), 1, Duration.ofMinutes(1));
+            return services.node().administration().backup(directory.resolve("backups"), 1, Timeouts.minutes(1));
         }
     }
 

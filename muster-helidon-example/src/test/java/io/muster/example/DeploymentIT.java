@@ -9,6 +9,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DeploymentIT {
 
     private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
     private static final Duration PAUSE = Duration.ofMillis(50);
     private static final Pattern OPENED = Pattern.compile("opened at index \\d+ after a pause of (\\d+) ms");
     private static final int ACCOUNTS = 300_000;
@@ -271,7 +272,7 @@ class DeploymentIT {
             List<NodeProcess> nodes = List.copyOf(serving);
             NodeProcess node = nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
             long began = System.nanoTime();
-            Answer answer = request.apply(node.http().within(Duration.ofSeconds(30)));
+            Answer answer = request.apply(node.http().within(Timeouts.seconds(30)));
             if (answer.ok()) {
                 longestCall.accumulateAndGet(System.nanoTime() - began, Math::max);
                 return answer;

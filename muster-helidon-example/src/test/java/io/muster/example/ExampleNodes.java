@@ -3,13 +3,13 @@ package io.muster.example;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,7 +66,7 @@ final class ExampleNodes {
                 ProcessCluster.javaJar(JAR, QUICK, "-XX:ArchiveClassesAtExit=" + ARCHIVE.toAbsolutePath());
         try (ProcessCluster alone = ProcessCluster.startWithoutProxies(1, directory, command)) {
             alone.awaitReady();
-            assertTrue(alone.nodes().getFirst().stop(Duration.ofMinutes(1)), "it writes the archive, and ends");
+            assertTrue(alone.nodes().getFirst().stop(Timeouts.minutes(1)), "it writes the archive, and ends");
         }
     }
 }

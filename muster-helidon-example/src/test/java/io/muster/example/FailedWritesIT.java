@@ -8,6 +8,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class FailedWritesIT {
 
     private static final Path SOURCES = Path.of("src/test/resources/programs/names");
     private static final String TOKEN = "admin-0123456789abcdef0123456789abcdef";
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final String TEXT = "text/plain";
     private static final Pattern COMMAND = Pattern.compile("run: muster (void --group default --index \\d+)");
 

@@ -11,6 +11,7 @@ import io.muster.example.kubernetes.Pod;
 import io.muster.example.kubernetes.ServiceLoad;
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 class KubernetesIT {
 
     private static final Path DEPLOY = Path.of("../config/deploy").toAbsolutePath();
-    private static final Duration TIMEOUT = Duration.ofMinutes(6);
+    private static final Duration TIMEOUT = Timeouts.minutes(6);
     private static final String TOKEN = UUID.randomUUID().toString();
     private static final String MEMBERS = "statefulset/stock";
     private static final String CLIENTS = "deployment/stock-client";

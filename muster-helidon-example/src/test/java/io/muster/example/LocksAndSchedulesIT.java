@@ -9,6 +9,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.proxy.Link;
+import io.muster.testing.scale.Timeouts;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Locks, the singleton and the schedules on three processes, under one fault after another. */
 @Tag("deep")
 class LocksAndSchedulesIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
 
     @TempDir
     Path directory;

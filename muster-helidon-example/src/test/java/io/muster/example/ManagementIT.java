@@ -10,6 +10,7 @@ import io.muster.service.management.ManagementException;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class ManagementIT {
     private static final String TOKEN = "admin-0123456789abcdef0123456789abcdef";
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final int ACCOUNTS = 8;
 
     @TempDir

@@ -11,6 +11,7 @@ import io.muster.testing.process.nemesis.FullDisk;
 import io.muster.testing.process.nemesis.RollingRestart;
 import io.muster.testing.process.nemesis.SmallDisk;
 import io.muster.testing.process.nemesis.Wipe;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ class OperationsIT {
     /** The same for the test of a long absence. */
     private static final int MANY_WRITES = Integer.getInteger("muster.writes", 0);
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT = Timeouts.seconds(12);
     private static final Run.Load LOAD = new Run.Load(8, Duration.ofMillis(10), TIMEOUT, 1);
     private static final Run.Load HEAVY = new Run.Load(96, Duration.ZERO, TIMEOUT, 1);
 

@@ -11,6 +11,7 @@ import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.proxy.Link;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class OrdersIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final int SLEEP_MS = 1000;
     private static final String BODY = "{\"cents\":900,\"sleepMs\":" + SLEEP_MS + ",\"approvalMs\":600000}";
 

@@ -13,6 +13,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three processes become five, and one is drained, while callers deposit. No call is repeated, and none may fail. */
 @Tag("deep")
 class PlacementIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Timeouts.minutes(3);
     private static final String TOKEN = "0123456789abcdef0123456789abcdef";
     private static final int CALLERS = 3;
     private static final int WALLETS = 24;

@@ -7,6 +7,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("deep")
 class RecoveryIT {
     private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Timeouts.minutes(5);
     private static final String TEXT = "text/plain";
     private static final int DOCUMENTS = 3_000;
     private static final int DOCUMENT_BYTES = 100_000;

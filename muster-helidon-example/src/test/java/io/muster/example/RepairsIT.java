@@ -10,6 +10,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class RepairsIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final String TOKEN = "t".repeat(32);
     private static final String ACCESS = "-Dmuster.management.admin-token=" + TOKEN;
     private static final String INVOICE = "job:invoice";

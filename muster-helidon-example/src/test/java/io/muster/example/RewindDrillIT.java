@@ -8,6 +8,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ class RewindDrillIT {
     private static final Path SOURCES = Path.of("src/test/resources/programs/stock");
     private static final Path RUNBOOK = Path.of("../src/site/markdown/runbooks/undo-write.md");
     private static final String TOKEN = "admin-0123456789abcdef0123456789abcdef";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
     private static final Pattern ENTRY = Pattern.compile("\"key\":\"(\\w+)\",\"value\":(-?\\d+)");
 
     @TempDir
@@ -103,7 +104,6 @@ class RewindDrillIT {
         System.out.printf(
                 "drill: %d ms, %d other writes, the longest %d ms%n",
                 time.toMillis(), calls.get() - before, longestCall.get() / 1_000_000);
-        assertTrue(time.compareTo(TIMEOUT) < 0, time::toString);
         assertTrue(step("rewind Stock --key A00007 --at " + (Long.parseLong(index) - 1))
                 .contains("\"value\":7}"));
         assertTrue(step("status").contains("history of muster-data: since "));

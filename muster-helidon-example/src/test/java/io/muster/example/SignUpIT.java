@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SignUpIT {
     private static final int MEMBERS = 10_000;
     private static final int CALLERS = 16;
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Timeouts.minutes(5);
 
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger calls = new AtomicInteger();

@@ -8,6 +8,7 @@ import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.process.TemporalServer;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class TemporalOrdersIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final Path JAR =
             Path.of("target", "muster-helidon-example.jar").toAbsolutePath();
     private static final String BODY = "{\"cents\":900,\"sleepMs\":200,\"approvalMs\":600000}";

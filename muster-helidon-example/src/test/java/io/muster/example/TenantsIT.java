@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SortedSet;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The jobs, the queue and the stored schedules of the example, on three processes that are all killed. */
 @Tag("deep")
 class TenantsIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
     private static final String JSON = "application/json";
 
     @TempDir

@@ -9,6 +9,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** JWT tickets on three processes, which all have the TLS secret. */
 @Tag("deep")
 class TicketsIT {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Timeouts.seconds(60);
 
     @TempDir
     Path directory;

@@ -10,6 +10,7 @@ import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.proxy.Link;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Wallets on three processes: callers repeat their calls with the same key while one fault follows another. */
 @Tag("deep")
 class WalletsIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
     private static final List<String> WALLETS = List.of("a", "b", "c", "d");
     private static final long DELAY = 3000;
     private static final long FIRST_REQUEST_MILLIS = 700;

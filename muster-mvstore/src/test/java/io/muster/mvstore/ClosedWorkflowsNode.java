@@ -6,6 +6,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.workflow.Workflows;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 /** The process of {@link ClosedWorkflowsTest}: {@code fill|check DIRECTORY COUNT}. It ends like a crash. */
 final class ClosedWorkflowsNode {
     private static final int CALLERS = 400;
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Timeouts.minutes(5);
 
     private ClosedWorkflowsNode() {}
 

@@ -3,6 +3,7 @@ package io.muster.mvstore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +41,7 @@ class ClosedWorkflowsTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            boolean ended = node.waitFor(300 + COUNT / 500, TimeUnit.SECONDS);
+            boolean ended = node.waitFor(Timeouts.scale(300 + COUNT / 500), TimeUnit.SECONDS);
             String output = Files.readString(log);
             System.out.println(output);
             assertTrue(ended, output);

@@ -9,6 +9,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("deep")
 class KeptStoreTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Timeouts.seconds(60);
 
     @TempDir
     Path directory;

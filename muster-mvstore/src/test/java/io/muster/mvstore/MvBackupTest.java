@@ -10,6 +10,7 @@ import io.muster.Preset;
 import io.muster.StateMachine;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
+import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 final class MvBackupTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Timeouts.seconds(20);
 
     /** Larger than two chunks of a snapshot. */
     static final class Pages implements StateMachine<Integer, Integer> {

@@ -9,6 +9,7 @@ import io.muster.DataDirectory;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes on sockets, each with its log and its snapshots in MVStores. */
 @Tag("deep")
 final class MvClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Timeouts.seconds(20);
     private static final int NODES = 3;
 
     /** Adds up numbers by name. */

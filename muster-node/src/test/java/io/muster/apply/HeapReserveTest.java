@@ -10,6 +10,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +65,7 @@ class HeapReserveTest {
                 .redirectOutput(log.toFile())
                 .start();
         try {
-            assertTrue(process.waitFor(1, TimeUnit.MINUTES));
+            assertTrue(process.waitFor(Timeouts.scale(1), TimeUnit.MINUTES));
             String output = Files.readString(log);
             assertEquals(0, process.exitValue(), output);
             assertTrue(output.contains("threw java.lang.OutOfMemoryError"), output);

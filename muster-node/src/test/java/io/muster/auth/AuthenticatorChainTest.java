@@ -8,6 +8,7 @@ import io.muster.raft.Payload;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.spi.PeerAuthenticator.Verdict;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.wire.Tickets;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,9 +18,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@ScaledTimeout(seconds = 30)
 class AuthenticatorChainTest {
     private static final Tickets NONE = new Tickets("n1", Map.of());
 

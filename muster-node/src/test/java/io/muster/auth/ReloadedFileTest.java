@@ -2,6 +2,7 @@ package io.muster.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ class ReloadedFileTest {
         Files.writeString(path, "new");
         CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
                 .execute(file::get);
-        reading.get(30, TimeUnit.SECONDS);
+        reading.get(Timeouts.scale(30), TimeUnit.SECONDS);
     }
 
     @AfterEach

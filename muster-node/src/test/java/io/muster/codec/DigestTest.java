@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.codec.Samples.Color;
 import io.muster.codec.Samples.Pair;
 import io.muster.codec.Samples.TypeOf;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ class DigestTest {
                 .start();
         try {
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertTrue(process.waitFor(60, TimeUnit.SECONDS), "the other JVM ends");
+            assertTrue(process.waitFor(Timeouts.scale(60), TimeUnit.SECONDS), "the other JVM ends");
             List<String> there =
                     output.lines().filter(line -> line.startsWith("digest ")).toList();
             assertEquals(here, there, output);

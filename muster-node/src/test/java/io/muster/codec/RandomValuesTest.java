@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.muster.codec.RandomValues.Everything;
+import io.muster.testing.scale.FirstSeed;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,7 +25,7 @@ class RandomValuesTest {
 
     @Test
     void decodingGivesBackAnEqualValueWithAnEqualDigest() {
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (int seed = FirstSeed.VALUE; seed < FirstSeed.VALUE + ROUNDS; seed++) {
             int of = seed;
             Everything value = new RandomValues(new SplittableRandom(seed)).everything();
             byte[] bytes = codec.encode(value);
@@ -37,7 +38,7 @@ class RandomValuesTest {
 
     @Test
     void theMessagePackLibraryReencodesRandomValuesToTheSameBytes() throws IOException {
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (int seed = FirstSeed.VALUE; seed < FirstSeed.VALUE + ROUNDS; seed++) {
             int of = seed;
             byte[] bytes = codec.encode(new RandomValues(new SplittableRandom(seed)).everything());
             try (MessageUnpacker in = MessagePack.newDefaultUnpacker(bytes);
@@ -54,7 +55,7 @@ class RandomValuesTest {
     void differentValuesHaveDifferentDigests() {
         Set<Long> digests = new HashSet<>();
         Set<Everything> values = new HashSet<>();
-        for (int seed = 0; seed < ROUNDS; seed++) {
+        for (int seed = FirstSeed.VALUE; seed < FirstSeed.VALUE + ROUNDS; seed++) {
             Everything value = new RandomValues(new SplittableRandom(seed)).everything();
             values.add(value);
             digests.add(codec.digest(value));

@@ -10,6 +10,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.StateMachine;
 import io.muster.spi.ConfigKey;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -155,7 +156,7 @@ class DeploymentFilesTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(process.waitFor(30, TimeUnit.SECONDS));
+            assertTrue(process.waitFor(Timeouts.scale(30), TimeUnit.SECONDS));
             assertEquals(0, process.exitValue(), Files.readString(output));
         } finally {
             process.destroyForcibly();

@@ -10,6 +10,8 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.spi.PeerAuthenticator.Refused;
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import io.muster.transport.PeerAddress;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -29,15 +31,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes form a cluster through each kind of discovery, and again after all have moved to other ports. */
 @Tag("deep")
-@Timeout(120)
+@ScaledTimeout(seconds = 120)
 class DiscoveredClusterTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     @TempDir
     Path directory;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import io.muster.transport.PeerAddress;
 import io.muster.transport.Resolver;
 import java.io.IOException;
@@ -21,10 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(30)
+@ScaledTimeout(seconds = 30)
 class DiscoveryTest {
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
@@ -53,7 +54,7 @@ class DiscoveryTest {
     private @Nullable List<PeerAddress> next(Discovery asking) throws InterruptedException {
         now += PAUSE.toNanos();
         List<PeerAddress> atOnce = asking.poll(now);
-        assertTrue(answered.tryAcquire(20, TimeUnit.SECONDS), "answered");
+        assertTrue(answered.tryAcquire(Timeouts.scale(20), TimeUnit.SECONDS), "answered");
         List<PeerAddress> later = asking.poll(now);
         return atOnce == null ? later : atOnce;
     }
@@ -115,7 +116,7 @@ class DiscoveryTest {
             assertNull(waiting.poll(now));
         }
         hung.release();
-        assertTrue(answered.tryAcquire(20, TimeUnit.SECONDS), "answered");
+        assertTrue(answered.tryAcquire(Timeouts.scale(20), TimeUnit.SECONDS), "answered");
         assertEquals(List.of(at("127.0.0.1")), waiting.poll(now));
         assertEquals(1, asked.get());
     }

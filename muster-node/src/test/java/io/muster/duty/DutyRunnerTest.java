@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +70,7 @@ class DutyRunnerTest {
             CompletableFuture<String> done = new CompletableFuture<>();
             assertTrue(duty.mailbox.offer(
                     new Task(() -> done.complete(Thread.currentThread().getName()))));
-            assertEquals("clerk", done.get(30, TimeUnit.SECONDS));
+            assertEquals("clerk", done.get(Timeouts.scale(30), TimeUnit.SECONDS));
         }
         runner.stop();
         assertTrue(runner.join(LONG));
@@ -94,7 +95,7 @@ class DutyRunnerTest {
         duty.mailbox.offer(new Task(() -> {
             throw error;
         }));
-        assertEquals(error, failure.get(30, TimeUnit.SECONDS));
+        assertEquals(error, failure.get(Timeouts.scale(30), TimeUnit.SECONDS));
         assertTrue(runner.join(LONG));
         assertEquals(0, duty.closed.getCount());
     }
@@ -127,7 +128,7 @@ class DutyRunnerTest {
         runner.start();
         CompletableFuture<Boolean> joined = new CompletableFuture<>();
         duty.mailbox.offer(new Task(() -> joined.complete(runner.join(LONG))));
-        assertTrue(joined.get(30, TimeUnit.SECONDS));
+        assertTrue(joined.get(Timeouts.scale(30), TimeUnit.SECONDS));
         runner.stop();
         assertTrue(runner.join(LONG));
     }
@@ -157,7 +158,7 @@ class DutyRunnerTest {
                     claimed.complete(e);
                 }
             });
-            throw (IllegalStateException) claimed.get(30, TimeUnit.SECONDS);
+            throw (IllegalStateException) claimed.get(Timeouts.scale(30), TimeUnit.SECONDS);
         });
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -13,9 +15,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
+@ScaledTimeout(seconds = 30)
 class GuardedCallsTest {
     private static String failure(GuardedCalls calls, Callable<?> code) {
         return calls.describe(assertThrows(
@@ -31,7 +32,7 @@ class GuardedCallsTest {
         });
 
         assertEquals("no answer within 50 ms", failure(calls, new CompletableFuture<>()::get));
-        assertTrue(ended.await(20, TimeUnit.SECONDS));
+        assertTrue(ended.await(Timeouts.scale(20), TimeUnit.SECONDS));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.muster.duty;
 
+import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,7 +27,7 @@ public final class Race<S> {
     private static final int STRIDE = 256;
     private static final int SPACE = 16; // counters of two threads must not share a cache line
     private static final int SPINS_MAX = 50_000;
-    private static final long TIMEOUT_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = Timeouts.scale(60);
 
     private final Supplier<S> fresh;
     private final List<Consumer<S>> actors = new ArrayList<>();

@@ -7,6 +7,7 @@ import io.muster.raft.Entry;
 import io.muster.raft.EntryId;
 import io.muster.raft.HardState;
 import io.muster.raft.Write;
+import io.muster.testing.scale.FirstSeed;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ final class CrashHistoryTest {
     @Test
     void acknowledgedLogWritesSurviveRandomCrashes() {
         long gone = 0;
-        for (int seed = 0; seed < 2 * HISTORIES; seed++) {
+        for (int seed = FirstSeed.VALUE; seed < FirstSeed.VALUE + 2 * HISTORIES; seed++) {
             History history = new History(seed);
             history.live(Mode.CRASHES);
             gone += history.gone;
@@ -40,7 +41,7 @@ final class CrashHistoryTest {
     @Test
     @Tag("MU62")
     void aFailedFsyncLosesNoAcknowledgedWrite() {
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (int seed = FirstSeed.VALUE; seed < FirstSeed.VALUE + HISTORIES; seed++) {
             new History(seed).live(Mode.FAILURES);
         }
     }
@@ -48,7 +49,7 @@ final class CrashHistoryTest {
     @Test
     @Tag("MU64")
     void randomCorruptionNeverSilentlyLosesAWriteThatTheLogRecordedAsDurable() {
-        for (int seed = 0; seed < HISTORIES; seed++) {
+        for (int seed = FirstSeed.VALUE; seed < FirstSeed.VALUE + HISTORIES; seed++) {
             new History(seed).live(Mode.ROT);
         }
     }

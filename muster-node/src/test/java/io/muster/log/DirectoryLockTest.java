@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -45,7 +46,7 @@ final class DirectoryLockTest {
             assertThrows(LogFailedException.class, () -> DirectoryLock.take(data));
         } finally {
             other.destroyForcibly();
-            assertTrue(other.waitFor(20, TimeUnit.SECONDS));
+            assertTrue(other.waitFor(Timeouts.scale(20), TimeUnit.SECONDS));
         }
         try (DirectoryLock lock = DirectoryLock.take(data)) {
             assertTrue(lock.held());
@@ -65,7 +66,7 @@ final class DirectoryLockTest {
                 assertTrue(said.startsWith("refused") && said.contains("in use by another node"), said);
             } finally {
                 other.destroyForcibly();
-                assertTrue(other.waitFor(20, TimeUnit.SECONDS));
+                assertTrue(other.waitFor(Timeouts.scale(20), TimeUnit.SECONDS));
             }
         }
     }

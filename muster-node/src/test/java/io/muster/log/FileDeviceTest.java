@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.muster.raft.Write;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -66,7 +67,7 @@ final class FileDeviceTest {
                 log.force();
             }
             done.set(true);
-            preparing.get(30, TimeUnit.SECONDS);
+            preparing.get(Timeouts.scale(30), TimeUnit.SECONDS);
             assertTrue(log.stats().segments() >= 15);
             assertEquals(Logs.entries(1, 1000, 1, 500), log.read(1, 1, 1000, Long.MAX_VALUE));
         }

@@ -24,6 +24,7 @@ import io.muster.snapshot.SnapshotStore;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import io.muster.spi.Storage;
+import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -56,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Backups of real nodes, started through the public API. */
 @Tag("deep")
 final class BackupTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Timeouts.seconds(20);
     private static final int ACCOUNTS = 50;
 
     @TempDir

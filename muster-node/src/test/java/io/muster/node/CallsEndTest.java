@@ -22,6 +22,7 @@ import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
 import io.muster.node.write.SessionOpener;
 import io.muster.raft.EntryKind;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -32,11 +33,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Every call completes with an accurate outcome, however the node fails. */
 @Tag("L5")
-@Timeout(120)
+@ScaledTimeout(seconds = 120)
 @Tag("deep")
 class CallsEndTest extends WithCluster {
     /** A timeout longer than any test, so that no call can complete merely by timing out. */
@@ -168,6 +168,7 @@ class CallsEndTest extends WithCluster {
                 && propose.entryKind() == EntryKind.SESSION.code()
                 && lost.incrementAndGet() == 1;
         assertEquals(1, follower.write("first"));
+        assertTrue(lost.get() >= 2, "the first request was lost, and another followed");
     }
 
     @Test

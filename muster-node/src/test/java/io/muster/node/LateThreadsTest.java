@@ -27,6 +27,7 @@ import io.muster.read.SessionToken;
 import io.muster.read.SessionTokenException;
 import io.muster.spi.RunningNode;
 import io.muster.spi.Storage;
+import io.muster.testing.scale.Timeouts;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ class LateThreadsTest extends WithCluster {
     private final CompletableFuture<Boolean> recover = soon();
 
     private static <T> CompletableFuture<T> soon() {
-        return new CompletableFuture<T>().orTimeout(2, TimeUnit.MINUTES);
+        return new CompletableFuture<T>().orTimeout(Timeouts.scale(2), TimeUnit.MINUTES);
     }
 
     private RunningNode start(NodeEnvironment environment) {

@@ -27,6 +27,7 @@ import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -150,7 +151,7 @@ class OneNodeTest extends WithCluster {
                     .submit(("line " + i).getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT)));
         }
         for (CompletableFuture<?> answer : answers) {
-            answer.get(30, TimeUnit.SECONDS);
+            answer.get(Timeouts.scale(30), TimeUnit.SECONDS);
         }
         assertEquals(expected, node.read());
     }
@@ -167,7 +168,7 @@ class OneNodeTest extends WithCluster {
                     .thenAccept(result -> threads.add(Thread.currentThread())));
         }
         for (CompletableFuture<?> answer : answers) {
-            answer.get(30, TimeUnit.SECONDS);
+            answer.get(Timeouts.scale(30), TimeUnit.SECONDS);
         }
         assertEquals(200, threads.size());
         for (Thread thread : threads) {

@@ -19,6 +19,7 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.BusyCarriers;
 import io.muster.spi.Repeater;
 import io.muster.spi.SystemTasks;
+import io.muster.testing.scale.Timeouts;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @SuppressWarnings("try") // the carriers only have to be busy
 @Tag("slow")
 class StarvationTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Timeouts.seconds(10);
 
     private final Counter counter = new Counter();
 
@@ -90,8 +91,8 @@ class StarvationTest {
             assertEquals(
                     3L,
                     system.withCallbacks(() -> group.<Long>writeAsync(2L, TIMEOUT))
-                            .get(10, SECONDS));
-            assertEquals(3L, noticed.get(10, SECONDS));
+                            .get(Timeouts.scale(10), SECONDS));
+            assertEquals(3L, noticed.get(Timeouts.scale(10), SECONDS));
 
             node.requests().serve("muster.echo", CompletableFuture::completedFuture);
             byte[] body = {7};
@@ -105,7 +106,7 @@ class StarvationTest {
     void aReadOnAStarvedVirtualThreadBlocksNeitherOtherReadsNorWrites() throws Exception {
         group.write(1L, TIMEOUT);
         var held = group.writeAsync(0L, TIMEOUT);
-        assertTrue(counter.entered.await(10, SECONDS));
+        assertTrue(counter.entered.await(Timeouts.scale(10), SECONDS));
         Thread starved = Thread.startVirtualThread(this::read);
         Await.until("the first reader waits", () -> starved.getState().name().endsWith("WAITING"));
         CompletableFuture<Long> second = new CompletableFuture<>();
@@ -113,11 +114,11 @@ class StarvationTest {
         Await.until("the second reader waits", () -> behind.getState() == Thread.State.TIMED_WAITING);
         try (BusyCarriers busy = new BusyCarriers()) {
             counter.release.countDown();
-            assertEquals(1L, second.get(5, SECONDS));
+            assertEquals(1L, second.get(Timeouts.scale(5), SECONDS));
             assertEquals(2L, group.<Long>write(1L, TIMEOUT));
             assertTrue(starved.isAlive());
         }
-        assertEquals(1L, held.get(10, SECONDS));
+        assertEquals(1L, held.get(Timeouts.scale(10), SECONDS));
     }
 
     @Test
@@ -128,7 +129,7 @@ class StarvationTest {
             CompletableFuture<Backup> backup = CompletableFuture.supplyAsync(
                     () -> node.administration().backup(OutputStream.nullOutputStream(), TIMEOUT),
                     Thread.ofPlatform().daemon()::start);
-            assertEquals(2, backup.get(10, SECONDS).groups().size());
+            assertEquals(2, backup.get(Timeouts.scale(10), SECONDS).groups().size());
         }
     }
 
@@ -155,7 +156,7 @@ class StarvationTest {
         byte[] body = new BackupRequest(operation, 1, id, number).encode();
         return ByteBuffer.wrap(
                 system.withCallbacks(() -> node.requests().send("n1", BackupRequest.TOPIC, body, TIMEOUT))
-                        .get(10, SECONDS));
+                        .get(Timeouts.scale(10), SECONDS));
     }
 
     private long read() {
@@ -186,7 +187,7 @@ class StarvationTest {
                 });
                 repeater.wake();
             }
-            assertTrue(ended.await(20, SECONDS));
+            assertTrue(ended.await(Timeouts.scale(20), SECONDS));
         }
         assertEquals(0, overlaps.get());
         assertTrue(threads.size() <= 64, threads.size() + " threads");

@@ -17,6 +17,7 @@ import io.muster.WriteOptions;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import io.muster.testing.scale.Timeouts;
 import io.muster.wire.Call;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -102,9 +103,14 @@ class ThreeNodesTest extends WithCluster {
         }
         // Only the third node is killed, so the callers' nodes stay up.
         for (int round = 0; round < 3; round++) {
+            cluster.awaitVoters(3);
+            cluster.leader().node().administration().transfer(Cluster.GROUP, "n3", Cluster.TIMEOUT);
             int before = acknowledged.size();
             Await.until("writes go on", () -> acknowledged.size() > before + 50 || !failures.isEmpty());
+            long term = cluster.get(2).leadingTerm();
+            assertTrue(term > 0, "n3 must be the leader when it is killed");
             cluster.kill(2);
+            assertTrue(cluster.leader().status().term() > term, "the kill must cause an election");
             int after = acknowledged.size();
             Await.until("writes go on without n3", () -> acknowledged.size() > after + 50 || !failures.isEmpty());
             cluster.start(2);
@@ -258,7 +264,7 @@ class ThreeNodesTest extends WithCluster {
         Thread blocked = Thread.ofVirtual().start(() -> leader.write("block"));
         Await.until("the state is blocked", () -> leader.status().applierAgeMillis() > 2_000);
         // Waits, because a busy machine may have stalled the loop for an election timeout.
-        assertEquals(term, leader.node().when(Cluster.GROUP).isLeader().get(20, TimeUnit.SECONDS));
+        assertEquals(term, leader.node().when(Cluster.GROUP).isLeader().get(Timeouts.scale(20), TimeUnit.SECONDS));
         assertEquals("n" + leader.id().substring(1), leader.status().leaderId());
         cluster.running().forEach(m -> m.journal().gate.countDown());
         Await.until("the call has ended", () -> !blocked.isAlive());
@@ -310,7 +316,7 @@ class ThreeNodesTest extends WithCluster {
                     .submit(("line " + i).getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT)));
         }
         for (CompletableFuture<?> answer : answers) {
-            answer.get(30, TimeUnit.SECONDS);
+            answer.get(Timeouts.scale(30), TimeUnit.SECONDS);
         }
         assertEquals(expected, caller.read());
     }

@@ -18,6 +18,7 @@ import io.muster.node.fixture.Cluster;
 import io.muster.read.ClientSession;
 import io.muster.read.ReadOptions;
 import io.muster.spi.QueryHandler;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The typed queries of a plain state machine, on a member and from a client. */
 class TypedQueryTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final ReadOptions LINEARIZABLE = ReadOptions.of(Consistency.LINEARIZABLE, TIMEOUT);
     private static final String PAGE = "x".repeat(10_000);
 

@@ -13,6 +13,7 @@ import io.muster.Preset;
 import io.muster.ReentrantCallException;
 import io.muster.StateMachine;
 import io.muster.node.fixture.Await;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commands and queries that call back into the node or leave an interrupt behind. */
 @Tag("slow")
 class UserCodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Timeouts.seconds(20);
 
     private final Counter counter = new Counter();
     private MusterNode node;

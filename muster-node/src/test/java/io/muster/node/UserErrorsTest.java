@@ -15,6 +15,7 @@ import io.muster.StateMachine;
 import io.muster.node.fixture.LogLines;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.ServiceConfigurationError;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Errors of user code other than commands, which must leave the node running. */
 @Tag("slow")
 class UserErrorsTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Timeouts.seconds(10);
 
     private final Echo echo = new Echo();
 

@@ -11,6 +11,8 @@ import io.muster.node.fixture.Journal;
 import io.muster.node.storage.InitialVoters;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.RunningNode;
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import io.muster.wire.ClusterId;
 import io.muster.wire.FrameKind;
 import io.muster.wire.Greeting;
@@ -34,11 +36,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node counts each rejected connection in its metrics, and keeps running. */
-@Timeout(120)
+@ScaledTimeout(seconds = 120)
 @Tag("deep")
 class WireCountersTest {
     @TempDir
@@ -66,7 +67,7 @@ class WireCountersTest {
         nodes.get(0)
                 .group(Cluster.GROUP)
                 .submit(line.getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT))
-                .get(30, TimeUnit.SECONDS);
+                .get(Timeouts.scale(30), TimeUnit.SECONDS);
     }
 
     private long metric(String name, String reason) {
@@ -77,7 +78,7 @@ class WireCountersTest {
     private void sendBytes(ByteBuffer... words) throws IOException {
         int port = cluster.config(0).node().port();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(30_000);
+            socket.setSoTimeout((int) Timeouts.scale(30_000));
             for (ByteBuffer word : words) {
                 byte[] bytes = new byte[word.remaining()];
                 word.get(bytes);

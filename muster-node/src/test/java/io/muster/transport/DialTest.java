@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.ClusterId;
 import java.net.InetAddress;
@@ -18,10 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests outgoing connections: reconnects, name resolution, and addresses without a node id. */
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 @Tag("slow")
 class DialTest {
     private final LoopbackTransports transports = new LoopbackTransports();
@@ -111,7 +112,7 @@ class DialTest {
         Resolver resolver = host -> {
             try {
                 asked.incrementAndGet();
-                assertTrue(hung.await(1, TimeUnit.MINUTES));
+                assertTrue(hung.await(Timeouts.scale(1), TimeUnit.MINUTES));
             } catch (InterruptedException e) {
                 throw new UnknownHostException("interrupted");
             }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.discovery.Discovery;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.transport.LoopbackTransports.Member;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -13,10 +14,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks that members find, identify and connect to each other, given only one DNS name. */
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 class DnsDiscoveryTest {
     private final LoopbackTransports transports = new LoopbackTransports();
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.ClusterId;
 import io.muster.wire.FrameKind;
@@ -17,10 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks which peers are admitted, what rejected peers are told, and that other connections are unaffected. */
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 @Tag("slow")
 class HandshakeTest {
     private final LoopbackTransports transports = new LoopbackTransports();

@@ -9,6 +9,7 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Message;
 import io.muster.raft.Payload;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.Call;
 import io.muster.wire.FrameCodec;
@@ -26,10 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Checks that port scans, floods and broken peers are disconnected and counted without affecting other connections. */
-@Timeout(120)
+@ScaledTimeout(seconds = 120)
 @Tag("slow")
 class HostileConnectionsTest {
     private static final long N2 = NodeKey.of("n2");

@@ -3,6 +3,7 @@ package io.muster.transport;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.muster.raft.Message;
+import io.muster.testing.scale.Timeouts;
 import io.muster.wire.Call;
 import io.muster.wire.ClusterId;
 import io.muster.wire.Hello;
@@ -17,7 +18,7 @@ import java.util.function.UnaryOperator;
 /** Transports on loopback that one thread drives. Tests advance their clock instead of waiting for timeouts. */
 final class LoopbackTransports implements AutoCloseable {
     static final ClusterId CLUSTER = new ClusterId(1, 2);
-    static final Duration TIMEOUT = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Timeouts.seconds(20);
 
     private final List<Member> members = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);

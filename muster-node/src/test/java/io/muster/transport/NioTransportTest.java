@@ -12,6 +12,8 @@ import io.muster.raft.EntryId;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Message;
 import io.muster.raft.Payload;
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import io.muster.transport.LoopbackTransports.Member;
 import io.muster.wire.Call;
 import io.muster.wire.FrameKind;
@@ -28,10 +30,9 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Tests the delivery, ordering, limits and closing of connections between members. */
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 @Tag("slow")
 class NioTransportTest {
     private final LoopbackTransports transports = new LoopbackTransports();
@@ -334,8 +335,8 @@ class NioTransportTest {
         for (int i = 0; i < 20; i++) {
             Thread other = Thread.ofVirtual().start(n1.transport::wakeup);
             assertTimeout(
-                    Duration.ofSeconds(20),
-                    () -> n1.transport.poll(Duration.ofSeconds(25).toNanos(), n1),
+                    Timeouts.seconds(20),
+                    () -> n1.transport.poll(Timeouts.seconds(25).toNanos(), n1),
                     "the wakeup ends the poll before its timeout");
             other.join();
         }

@@ -13,6 +13,7 @@ import io.muster.spi.PeerAuthenticator;
 import io.muster.spi.PeerAuthenticator.Accepted;
 import io.muster.spi.PeerAuthenticator.Refused;
 import io.muster.spi.PeerAuthenticator.Verdict;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.tls.TransportSecurity;
 import io.muster.wire.Hello;
 import java.time.Duration;
@@ -26,10 +27,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @Tag("deep")
-@Timeout(90)
+@ScaledTimeout(seconds = 90)
 class TicketExchangeTest {
     private static final PeerAuthenticator ANYONE = peer -> new Accepted(Instant.MAX);
 

@@ -12,6 +12,7 @@ import io.muster.node.groups.ClientDirectory;
 import io.muster.node.loop.LeaderReport;
 import io.muster.raft.EntryId;
 import io.muster.raft.Membership;
+import io.muster.testing.scale.Timeouts;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * on its release for long after the members have been upgraded.
  */
 class GoldenClientMessagesTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     /** A linearizable read of the state of the group {@code default}. */
     private static final String READ = "0301ac4c494e454152495a41424c4500cd753000c400";

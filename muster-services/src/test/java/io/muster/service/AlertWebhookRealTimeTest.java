@@ -14,6 +14,7 @@ import io.muster.service.internal.problems.Problem;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("deep")
 class AlertWebhookRealTimeTest {
     private static final int HANG = 0;
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Timeouts.seconds(20);
 
     private record Post(String target, String authorization, Map<?, ?> body) {}
 
@@ -148,10 +149,10 @@ class AlertWebhookRealTimeTest {
         node.listen(event -> heard.release());
         for (int i = 0; i < 2 * AlertWebhook.QUEUE; i++) {
             node.administration().publishEvent("wanted", Map.of());
-            assertTrue(heard.tryAcquire(5, TimeUnit.SECONDS));
+            assertTrue(heard.tryAcquire(Timeouts.scale(5), TimeUnit.SECONDS));
         }
         Await.until("the queue overflows", LIMIT, () -> alerts("dropped") > 0 && !posts.isEmpty());
-        Assertions.assertTimeout(Duration.ofSeconds(8), services::close);
+        Assertions.assertTimeout(Timeouts.seconds(8), services::close);
     }
 
     @Test

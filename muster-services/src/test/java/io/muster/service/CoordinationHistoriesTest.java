@@ -15,6 +15,7 @@ import io.muster.testing.linear.Linearizability;
 import io.muster.testing.linear.Model;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.linear.Verdict;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,7 @@ class CoordinationHistoriesTest {
 
     private static void check(boolean throughClients, Service service, Model<?> model, Supplier<Clients> factory) {
         long operations = 0;
-        for (long seed : ServiceCluster.seeds(2, 12)) {
+        for (long seed : SeedRange.of(2, 12).toArray()) {
             Clients clients = factory.get();
             SplittableRandom random = new SplittableRandom(seed);
             clients.random = random.split();

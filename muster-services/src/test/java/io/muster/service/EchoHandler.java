@@ -8,9 +8,9 @@ import io.muster.WriteOptions;
 import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.MessageType;
 import io.muster.spi.CommandHandler;
+import io.muster.testing.scale.Timeouts;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ final class EchoHandler implements CommandHandler {
     /** Writes a command whose event is a character, repeated. */
     static void write(Services services, char letter, int times) {
         byte[] command = (letter + Integer.toString(times)).getBytes(UTF_8);
-        services.node().group(MusterNode.DEFAULT_GROUP).call(command, WriteOptions.of(Duration.ofSeconds(30)));
+        services.node().group(MusterNode.DEFAULT_GROUP).call(command, WriteOptions.of(Timeouts.seconds(30)));
     }
 
     @Override

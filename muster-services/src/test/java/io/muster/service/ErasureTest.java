@@ -20,6 +20,7 @@ import io.muster.service.backup.internal.ClusterErasure.ErasureReport;
 import io.muster.service.collection.ReplicatedMap;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import io.muster.testing.sim.SimDisk;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -143,8 +143,8 @@ class ErasureTest {
         sim.runFor(Duration.ofSeconds(8));
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("muster.erasure.seeds", 6));
+    static long[] seeds() {
+        return SeedRange.of(6, 12).toArray();
     }
 
     @ParameterizedTest

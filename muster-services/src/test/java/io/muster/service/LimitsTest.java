@@ -19,6 +19,7 @@ import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -102,7 +103,7 @@ class LimitsTest {
     @ValueSource(ints = {KIB, 64 * KIB})
     @Tag("deep")
     void eachCallAtALimitIsAnsweredOrRefusedAndNoNodeHalts(int commandSize) {
-        for (long seed : ServiceCluster.seeds(1, 10)) {
+        for (long seed : SeedRange.of(1, 10).toArray()) {
             drive(seed, commandSize, 40);
         }
     }
@@ -110,7 +111,7 @@ class LimitsTest {
     @Test
     @Tag("deep")
     void theLimitsOfValuesAndOfAllCollectionsHoldUnderALargeCommandSize() {
-        for (long seed : ServiceCluster.seeds(1, 3)) {
+        for (long seed : SeedRange.of(1, 3).toArray()) {
             drive(seed, 2048 * KIB, 60);
         }
     }

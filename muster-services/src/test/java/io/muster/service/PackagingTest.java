@@ -6,6 +6,7 @@ import io.muster.ApplyContext;
 import io.muster.MusterNode;
 import io.muster.StateMachine;
 import io.muster.service.http.ManagementServer;
+import io.muster.testing.scale.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ class PackagingTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(process.waitFor(2, TimeUnit.MINUTES), "the process has not ended");
+            assertTrue(process.waitFor(Timeouts.scale(2), TimeUnit.MINUTES), "the process has not ended");
         } finally {
             process.destroyForcibly();
         }

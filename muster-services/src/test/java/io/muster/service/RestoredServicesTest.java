@@ -14,6 +14,7 @@ import io.muster.service.schedule.Schedule;
 import io.muster.service.topic.Subscription;
 import io.muster.service.topic.internal.ChangeSource;
 import io.muster.service.topic.internal.TopicModule;
+import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes a real node back to an earlier state, and compares what outsiders see before and after. */
 @Tag("deep")
 class RestoredServicesTest {
-    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Duration WAIT = Timeouts.seconds(30);
     private static final Schedule OFTEN = Schedule.every(Duration.ofMillis(100)).withMisfire(Misfire.ALL);
 
     @TempDir
@@ -79,7 +80,7 @@ class RestoredServicesTest {
                 });
         try (consumer;
                 Held held = services.locks().lock("export").acquire(WAIT)) {
-            return new Seen(offset.get(30, TimeUnit.SECONDS), ref.version(), held.token());
+            return new Seen(offset.get(Timeouts.scale(30), TimeUnit.SECONDS), ref.version(), held.token());
         }
     }
 
@@ -94,7 +95,7 @@ class RestoredServicesTest {
             }
         });
         try (registration) {
-            done.get(30, TimeUnit.SECONDS);
+            done.get(Timeouts.scale(30), TimeUnit.SECONDS);
         }
         return runs;
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 
 /** Simulated nodes that run services, for the tests of this module. */
 public final class ServiceCluster implements AutoCloseable {
@@ -66,12 +65,6 @@ public final class ServiceCluster implements AutoCloseable {
                 .beforeStop(node -> services.get(node.id()).close());
         all.forEach(builder::property);
         sim = builder.start();
-    }
-
-    /** Returns seeds from 1: {@code deep} of them in the deep profile, otherwise {@code quick}. */
-    public static long[] seeds(int quick, int deep) {
-        return LongStream.rangeClosed(1, Boolean.getBoolean("muster.deep") ? deep : quick)
-                .toArray();
     }
 
     public SimNodes sim() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -17,8 +18,10 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 @SuppressWarnings("try") // the nodes are closed early
 class SimultaneousStopTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Timeouts.seconds(60);
+
+    /** A stop that waits for a transfer takes this long, which no slow machine explains. */
+    private static final Duration ELECTION_TIMEOUT = Timeouts.seconds(20);
 
     private static Services start(String id, FreePort port, String peers) {
         MusterNode.Builder builder = MusterNode.builder()
@@ -27,7 +30,7 @@ class SimultaneousStopTest {
                 .port(port.number())
                 .property("muster.peers", peers)
                 .property("muster.data.dir", "memory:")
-                .property("muster.shutdown.timeout", "20s")
+                .property("muster.shutdown.timeout", TIMEOUT.toSeconds() + "s")
                 .property("muster.election-timeout", ELECTION_TIMEOUT.toSeconds() + "s");
         return Services.start(builder, Service.LOCKS, Service.COLLECTIONS);
     }
@@ -44,7 +47,7 @@ class SimultaneousStopTest {
                     n1.node()
                             .when(group)
                             .online()
-                            .orTimeout(60, TimeUnit.SECONDS)
+                            .orTimeout(Timeouts.scale(60), TimeUnit.SECONDS)
                             .join();
                     n1.node().administration().transfer(group, "n" + (1 + groups.indexOf(group) % 2), TIMEOUT);
                 }

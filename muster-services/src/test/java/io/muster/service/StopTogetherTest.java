@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.schedule.Schedule;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ class StopTogetherTest {
 
     @Test
     void nodesStopPromptlyOneAfterAnother() {
-        for (long seed : ServiceCluster.seeds(2, 20)) {
+        for (long seed : SeedRange.of(2, 20).toArray()) {
             try (ServiceCluster cluster = start(seed)) {
                 cluster.sim()
                         .ids()

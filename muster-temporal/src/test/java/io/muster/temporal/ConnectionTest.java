@@ -22,6 +22,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.internal.WorkflowEngineContract.Late;
+import io.muster.testing.scale.Timeouts;
 import io.temporal.api.workflowservice.v1.GetSystemInfoRequest;
 import io.temporal.api.workflowservice.v1.GetSystemInfoResponse;
 import io.temporal.api.workflowservice.v1.StartWorkflowExecutionRequest;
@@ -103,7 +104,7 @@ class ConnectionTest {
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         command.addAll(List.of("-genkeypair", "-alias", "own", "-keyalg", "EC", "-dname", "CN=test"));
         command.addAll(List.of("-ext", "san=ip:127.0.0.1", "-storepass", "password", "-keystore", store.toString()));
-        assertTrue(new ProcessBuilder(command).start().waitFor(1, TimeUnit.MINUTES));
+        assertTrue(new ProcessBuilder(command).start().waitFor(Timeouts.scale(1), TimeUnit.MINUTES));
         char[] password = "password".toCharArray();
         KeyStore keys = KeyStore.getInstance(store.toFile(), password);
         write("certificate.pem", "CERTIFICATE", keys.getCertificate("own").getEncoded());

@@ -34,6 +34,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.process.TemporalServer;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import io.temporal.api.common.v1.Memo;
 import io.temporal.api.workflowservice.v1.PauseWorkflowExecutionRequest;
 import io.temporal.api.workflowservice.v1.StartWorkflowExecutionRequest;
@@ -267,7 +268,7 @@ class TemporalEngineTest extends WorkflowEngineContract {
             throw new SQLException("the pool is closed");
         });
         workflows.start(Booking.class, "k", "");
-        assertTrue(begun.await(1, TimeUnit.MINUTES));
+        assertTrue(begun.await(Timeouts.scale(1), TimeUnit.MINUTES));
         openWith(() -> effects.add("again"));
         var run = workflows.handle(Booking.class, "k");
         run.join(LIMIT);

@@ -27,6 +27,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.TemporalServer;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class TemporalOperationsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Timeouts.seconds(60);
     private static TemporalServer server;
     private static Services services;
     private static Workflows workflows;

@@ -9,6 +9,7 @@ import io.muster.GroupException.Reason;
 import io.muster.MusterException;
 import io.muster.spi.RunningNode;
 import io.muster.testing.nemesis.Tenants;
+import io.muster.testing.scale.SeedRange;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
@@ -59,9 +60,9 @@ class CreatedGroupsScenarioTest {
     /** After a power loss at any point, the group either exists or is created by repeating the call. */
     @Test
     void aPowerLossDuringCreationLeavesNoPartialGroup() {
-        for (int seed = 0; seed < Depth.of(2, 12); seed++) {
+        for (long seed : SeedRange.from(0, 2, 12).toArray()) {
             SimCluster cluster = start(seed, 3);
-            Duration soon = Duration.ofMillis(2L + seed * 3L);
+            Duration soon = Duration.ofMillis(2L + seed % 12 * 3L);
             try {
                 running(cluster.node(1)).administration().createGroup(ANN, "ledger", soon);
             } catch (MusterException unfinished) {
@@ -77,11 +78,11 @@ class CreatedGroupsScenarioTest {
 
     @Test
     void aPowerLossDuringDeletionDoesNotReviveTheGroup() {
-        for (int seed = 0; seed < Depth.of(2, 12); seed++) {
+        for (long seed : SeedRange.from(0, 2, 12).toArray()) {
             SimCluster cluster = start(100 + seed, 3);
             assertEquals(List.of(1L), write(create(cluster.node(1)), 1));
             try {
-                delete(cluster.node(2), Duration.ofMillis(20L + seed * 40L));
+                delete(cluster.node(2), Duration.ofMillis(20L + seed % 12 * 40L));
             } catch (MusterException unfinished) {
                 cluster.world().note("not finished: " + unfinished.code());
             }

@@ -3,6 +3,7 @@ package io.muster.testing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.muster.testing.scale.SeedRange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,8 +16,9 @@ import org.junit.jupiter.api.Test;
 /** Checks that a seed always produces the same trace. */
 @Tag("slow")
 class DeterminismTest {
-    private static final long FROM = 7_000;
-    private static final int SEEDS = Depth.of(2, 50);
+    private static final SeedRange RANGE = SeedRange.from(7_000, 2, 50);
+    private static final long FROM = RANGE.first();
+    private static final int SEEDS = RANGE.count();
 
     @Test
     @Tag("deep")

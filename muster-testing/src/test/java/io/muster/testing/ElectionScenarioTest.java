@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.raft.ElectionTiming;
 import io.muster.raft.Message;
 import io.muster.testing.load.Caller;
+import io.muster.testing.scale.SeedRange;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
@@ -124,7 +125,7 @@ class ElectionScenarioTest {
 
     @Test
     void aNewlyStartedClusterElectsALeaderWithinThreeSeconds() {
-        for (long seed = 100; seed < 100 + Depth.of(10, 100); seed++) {
+        for (long seed : SeedRange.from(100, 10, 100).toArray()) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             cluster.leader();
             assertTrue(cluster.world().scheduler().now() <= 3_000_000, "seed " + seed);
@@ -134,7 +135,7 @@ class ElectionScenarioTest {
     @Test
     void aKilledLeaderIsReplacedAtOnceSinceItsConnectionsBreak() {
         List<Long> millis = new ArrayList<>();
-        for (long seed = 200; seed < 200 + Depth.of(10, 100); seed++) {
+        for (long seed : SeedRange.from(200, 10, 100).toArray()) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             SimNode old = cluster.leader();
             cluster.run(seed % 7 * 100);
@@ -150,7 +151,7 @@ class ElectionScenarioTest {
 
     @Test
     void aLeaderThatStopsSilentlyIsReplacedWithinThreeElectionTimeouts() {
-        for (long seed = 300; seed < 300 + Depth.of(5, 50); seed++) {
+        for (long seed : SeedRange.from(300, 5, 50).toArray()) {
             SimCluster cluster = SimCluster.start(seed, PRODUCT);
             SimNode old = cluster.leader();
             long term = old.status().term();

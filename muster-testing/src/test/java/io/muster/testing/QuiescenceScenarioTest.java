@@ -8,6 +8,7 @@ import io.muster.MusterNode;
 import io.muster.raft.ElectionTiming;
 import io.muster.raft.Message;
 import io.muster.testing.load.Caller;
+import io.muster.testing.scale.SeedRange;
 import io.muster.testing.sim.SimDisk;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
@@ -68,7 +69,7 @@ class QuiescenceScenarioTest {
 
     @Test
     void aKilledLeaderOfAnIdleGroupIsReplacedWithinTwoSeconds() {
-        for (long seed = 0; seed < Depth.of(2, 20); seed++) {
+        for (long seed : SeedRange.from(0, 2, 20).toArray()) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
             long term = old.status().term();
@@ -80,7 +81,7 @@ class QuiescenceScenarioTest {
 
     @Test
     void aHungLeaderOfAnIdleGroupIsReplacedWithinThreeElectionTimeouts() {
-        for (long seed = 0; seed < Depth.of(2, 20); seed++) {
+        for (long seed : SeedRange.from(0, 2, 20).toArray()) {
             SimCluster cluster = silent(seed, PRODUCT);
             SimNode old = cluster.leader();
             long term = old.status().term();

@@ -10,6 +10,7 @@ import io.muster.raft.HardState;
 import io.muster.raft.Message;
 import io.muster.raft.ReplicationLimits;
 import io.muster.testing.load.Caller;
+import io.muster.testing.scale.SeedRange;
 import io.muster.testing.sim.SimNode;
 import io.muster.testing.sim.SimOptions;
 import io.muster.testing.sim.Weather;
@@ -229,7 +230,7 @@ class ScenarioTest {
     @Test
     void splitVotesResolveWithinFiveTerms() {
         int slow = 0;
-        for (long seed = 0; seed < Depth.of(20, 1_000); seed++) {
+        for (long seed : SeedRange.from(0, 20, 1_000).toArray()) {
             // all start at once, and four voters can split evenly
             SimCluster cluster = SimCluster.start(seed, THREE.withNodes(4));
             SimNode leader = cluster.leader();

@@ -3,6 +3,7 @@ package io.muster.testing;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.SeedRange;
 import io.muster.testing.sim.Counts;
 import io.muster.testing.sim.Failpoint;
 import java.util.ArrayList;
@@ -16,8 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs randomized simulations in every build. {@code -Dmuster.sim.seed=N} repeats one seed, and {@code
- * -Dmuster.sim.faults=3,17} keeps only some of its faults. {@code -Dmuster.sim.from} and {@code -Dmuster.sim.count}
- * select other seeds.
+ * -Dmuster.sim.faults=3,17} keeps only some of its faults.
  */
 @Tag("slow")
 class SeedsTest {
@@ -111,8 +111,9 @@ class SeedsTest {
     @Test
     void randomizedSimulationsOfManySeedsViolateNoInvariant() {
         Long single = Long.getLong("muster.sim.seed");
-        long from = single != null ? single : Long.getLong("muster.sim.from", 0);
-        long count = single != null ? 1 : Long.getLong("muster.sim.count", Depth.of(20, COUNT));
+        SeedRange range = SeedRange.from(0, 20, COUNT);
+        long from = single != null ? single : range.first();
+        long count = single != null ? 1 : range.count();
         long started = System.nanoTime();
         Seeds seeds = Seeds.run(from, count, Math.min(2, Runtime.getRuntime().availableProcessors()));
         long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started));

@@ -13,10 +13,10 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.spi.Tracer;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,7 +61,7 @@ class MicrometerBindingTest {
             container.get(Visits.class).add();
             Set<String> missing = names(container.get(Cluster.class).metrics().keySet().stream());
             assertFalse(missing.isEmpty());
-            Await.until("all metrics are published", Duration.ofSeconds(20), () -> {
+            Await.until("all metrics are published", Timeouts.seconds(20), () -> {
                 missing.removeAll(names(registry.scrape().lines()));
                 return missing.isEmpty();
             });

@@ -16,6 +16,7 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Leadership;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Priority;
@@ -53,7 +54,7 @@ import org.junit.jupiter.api.Test;
 
 @org.junit.jupiter.api.Tag("slow")
 class NodeGaugesTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     /** What a runtime would show of one application, and what the application hears. */
     @ApplicationScoped

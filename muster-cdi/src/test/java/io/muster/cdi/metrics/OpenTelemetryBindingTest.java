@@ -11,6 +11,7 @@ import io.muster.cdi.Write;
 import io.muster.service.internal.CallContexts;
 import io.muster.spi.Telemetry;
 import io.muster.spi.Tracer;
+import io.muster.testing.scale.Timeouts;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
@@ -30,7 +31,6 @@ import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +82,7 @@ class OpenTelemetryBindingTest {
     }
 
     private static void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        long deadline = System.nanoTime() + Timeouts.seconds(20).toNanos();
         while (!condition.getAsBoolean()) {
             assertTrue(deadline - System.nanoTime() > 0, "timed out");
             LockSupport.parkNanos(5_000_000);

@@ -8,9 +8,9 @@ import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.cdi.Warnings;
 import io.muster.cdi.ordinary.Examples.Example;
+import io.muster.testing.scale.Timeouts;
 import io.smallrye.config.inject.ConfigExtension;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +81,7 @@ class OrdinaryBeansTest {
         for (int call = 0; call < CALLS_PER_LIFE; call++) {
             results.add(example.result(bean, random));
             if (snapshot && call == CALLS_PER_LIFE - 4) {
-                container.get(Cluster.class).administration().snapshot("default", Duration.ofSeconds(20));
+                container.get(Cluster.class).administration().snapshot("default", Timeouts.seconds(20));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.muster.MusterNode;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Container;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
 /** Real nodes in containers of their own, each of which can be restarted with other bean classes. */
 final class BeanCluster implements AutoCloseable {
 
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Timeouts.seconds(60);
     static final String GROUP = MusterNode.DEFAULT_GROUP;
 
     final Map<String, String> properties = new HashMap<>(Map.of("muster.release", "auto"));

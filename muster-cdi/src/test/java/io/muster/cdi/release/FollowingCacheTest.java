@@ -8,11 +8,11 @@ import io.muster.cdi.Migrate;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -119,7 +119,7 @@ class FollowingCacheTest {
     private void awaitCached(int price) {
         Await.until(
                 "the cache has " + price,
-                Duration.ofSeconds(20),
+                Timeouts.seconds(20),
                 () -> cluster.on(3, Cache.class).price() == price);
     }
 

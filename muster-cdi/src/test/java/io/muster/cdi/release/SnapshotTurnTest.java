@@ -16,11 +16,11 @@ import io.muster.cdi.Write;
 import io.muster.codec.StateFindings;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +157,9 @@ class SnapshotTurnTest {
                         .join();
                 Saving saving = new Saving(Integer.parseInt(node.substring(1)), new CompletableFuture<>());
                 SAVING.add(saving);
-                saving.end.completeOnTimeout(false, 1, TimeUnit.MINUTES).join();
+                saving.end
+                        .completeOnTimeout(false, Timeouts.scale(1), TimeUnit.MINUTES)
+                        .join();
             }
         }
 
@@ -180,7 +182,7 @@ class SnapshotTurnTest {
     }
 
     private Saving nextSnapshot() throws InterruptedException {
-        Saving saving = SAVING.poll(30, TimeUnit.SECONDS);
+        Saving saving = SAVING.poll(Timeouts.scale(30), TimeUnit.SECONDS);
         assertTrue(saving != null, "no snapshot has begun");
         seen.add(saving);
         return saving;
@@ -252,7 +254,7 @@ class SnapshotTurnTest {
                 callEveryNode(cluster, 3, saving);
                 endSnapshots();
                 for (Future<?> read : reads) {
-                    read.get(1, TimeUnit.MINUTES);
+                    read.get(Timeouts.scale(1), TimeUnit.MINUTES);
                 }
             } finally {
                 endSnapshots();
@@ -286,10 +288,10 @@ class SnapshotTurnTest {
                     callEveryNode(cluster, 3, saving);
                     MembershipException refused =
                             assertThrows(MembershipException.class, () -> cluster.administration(leader % 3 + 1)
-                                    .transfer(BeanCluster.GROUP, "n" + leader, Duration.ofSeconds(10)));
+                                    .transfer(BeanCluster.GROUP, "n" + leader, Timeouts.seconds(10)));
                     assertTrue(refused.getMessage().contains("writing a snapshot"), refused.getMessage());
                     saving.end.complete(true);
-                    asked.get(1, TimeUnit.MINUTES);
+                    asked.get(Timeouts.scale(1), TimeUnit.MINUTES);
                 }
             } finally {
                 endSnapshots();
@@ -314,7 +316,7 @@ class SnapshotTurnTest {
                         CompletableFuture.supplyAsync(accounts::patientBalance, Thread::startVirtualThread);
                 holds = false;
                 cluster.start(other, Accounts.class, Tenants.class);
-                assertEquals(total, read.get(1, TimeUnit.MINUTES));
+                assertEquals(total, read.get(Timeouts.scale(1), TimeUnit.MINUTES));
                 assertFalse(saving.end.isDone());
             } finally {
                 endSnapshots();
@@ -352,7 +354,7 @@ class SnapshotTurnTest {
                 Saving saving = nextSnapshot();
                 calls.accept(cluster.on(1, Accounts.class));
                 saving.end.complete(true);
-                asked.get(1, TimeUnit.MINUTES);
+                asked.get(Timeouts.scale(1), TimeUnit.MINUTES);
             } finally {
                 TENANT.remove();
                 endSnapshots();

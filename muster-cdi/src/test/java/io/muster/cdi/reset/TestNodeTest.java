@@ -18,6 +18,7 @@ import io.muster.spi.Tracer;
 import io.muster.testing.TestNode;
 import io.muster.testing.host.Settings;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Arrays;
@@ -39,10 +40,11 @@ import org.junit.jupiter.api.TestInstance;
 @EnableWeld
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TestNodeTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Timeouts.seconds(20);
 
     /** Hides the system properties of this build, some of which would be unknown keys. */
-    private final Settings settings = Settings.ofTest(Map.of("muster.node.port", "0"));
+    private final Settings settings =
+            Settings.ofTest(Map.of("muster.node.port", "0", "muster.shutdown.grace", LIMIT.toSeconds() + "s"));
 
     @WeldSetup
     WeldInitiator weld = WeldInitiator.of(
@@ -84,7 +86,7 @@ class TestNodeTest {
     }
 
     private String seen() throws InterruptedException {
-        return workers.seen.poll(20, TimeUnit.SECONDS);
+        return workers.seen.poll(Timeouts.scale(20), TimeUnit.SECONDS);
     }
 
     @Test
@@ -166,7 +168,7 @@ class TestNodeTest {
         TestNode.reset();
 
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        assertTrue(took.toSeconds() < 10, took::toString);
+        assertTrue(took.compareTo(LIMIT) < 0, took::toString);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.TransientTopic;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** One application on a member and on a client. */
 @Tag("slow")
 class ClientBindingTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Timeouts.seconds(30);
 
     @ApplicationScoped
     static class Shop {

@@ -11,6 +11,7 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.spi.ContextCarrier;
 import io.muster.testing.Sim;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Dependent;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever happens while the services attach to a simulated node, the start ends. */
 @Tag("slow")
 class FailedStartTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Timeouts.seconds(30);
 
     @ApplicationScoped
     static class Accounts {

@@ -18,9 +18,9 @@ import io.muster.service.workflow.HistoryEntry;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.Workflows;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -131,7 +131,7 @@ class GenericBeansTest {
         try (Container container =
                 Container.with(Map.of("muster.shards", "1"), Items.class, Pick.class, ItemBox.class, Packing.class)) {
             var run = container.get(Workflows.class).start(Pick.class, "k", List.of(new Item("a")));
-            assertEquals(new Item("a*"), run.join(Duration.ofSeconds(30)));
+            assertEquals(new Item("a*"), run.join(Timeouts.seconds(30)));
             assertEquals(
                     List.of("Items.first", "Items.label", "Items.echo"),
                     run.history().stream()

@@ -11,6 +11,7 @@ import io.muster.cdi.Workflow;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.Workflows;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
@@ -20,7 +21,6 @@ import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -203,8 +203,7 @@ class IndirectWorkflowCodeTest {
                 Replaced.class,
                 Replacement.class)) {
             assertEquals(
-                    "sent hi!",
-                    container.get(Workflows.class).execute(Correct.class, "k", "hi", Duration.ofSeconds(30)));
+                    "sent hi!", container.get(Workflows.class).execute(Correct.class, "k", "hi", Timeouts.seconds(30)));
         }
     }
 

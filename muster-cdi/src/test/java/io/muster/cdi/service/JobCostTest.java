@@ -10,9 +10,9 @@ import io.muster.service.job.Jobs;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.Workflows;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
@@ -51,8 +51,8 @@ final class JobCostTest {
                 long bytesBefore = threads.getTotalThreadAllocatedBytes();
                 job.enqueueAll(ids, String::valueOf, id -> StartOptions.DEFAULT);
                 // Polling allocates, so it begins late.
-                assertTrue(RUNS.tryAcquire(JOBS, 1, TimeUnit.MINUTES));
-                Await.until("all jobs have ended", Duration.ofMinutes(1), () -> workflows.counts().stream()
+                assertTrue(RUNS.tryAcquire(JOBS, Timeouts.scale(1), TimeUnit.MINUTES));
+                Await.until("all jobs have ended", Timeouts.minutes(1), () -> workflows.counts().stream()
                         .allMatch(count -> count.state().closed()));
                 bytes = Math.min(bytes, threads.getTotalThreadAllocatedBytes() - bytesBefore);
             }

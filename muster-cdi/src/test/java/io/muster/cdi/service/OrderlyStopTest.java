@@ -18,6 +18,7 @@ import io.muster.service.topic.Topics;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.Workflows;
+import io.muster.testing.scale.Timeouts;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("deep")
 class OrderlyStopTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Timeouts.seconds(30);
     private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
     private static final Semaphore STARTED = new Semaphore(0);
     private static volatile Duration workTime = Duration.ZERO;
@@ -187,14 +188,14 @@ class OrderlyStopTest {
     @Test
     void runningWorkEndsBeforeTheApplicationsShutdownCodeAndAFailureIsNotRecorded() throws Exception {
         workTime = Duration.ofSeconds(5);
-        try (Container container = startKitchen("15s")) {
+        try (Container container = startKitchen(Timeouts.scale(15) + "s")) {
             container.get(Kitchen.class).startAll();
         }
         assertEquals("closed", EVENTS.getLast(), EVENTS::toString);
         assertEquals(Set.of("activity", "consumer", "subscriber", "singleton", "entity", "closed"), Set.copyOf(EVENTS));
         reset();
         workTime = Duration.ZERO;
-        try (Container container = startKitchen("15s")) {
+        try (Container container = startKitchen(Timeouts.scale(15) + "s")) {
             assertEquals(
                     "rye",
                     container.get(Workflows.class).handle(Baking.class, "bread").join(LIMIT));
@@ -207,22 +208,23 @@ class OrderlyStopTest {
         }
     }
 
+    /** {@code SharedGraceTest} bounds the duration of such a stop, in virtual time. */
     @Test
-    void allServicesShareOneGracePeriod() throws Exception {
-        workTime = Duration.ofSeconds(12);
+    void workThatOutlastsTheGracePeriodIsInterrupted() throws Exception {
+        workTime = Timeouts.seconds(12);
         Container container = startKitchen("3s");
         container.get(Kitchen.class).startAll();
         Duration time = timeToClose(container);
-        assertTrue(time.toSeconds() >= 3 && time.toSeconds() < 6, time::toString);
+        assertTrue(time.toSeconds() >= 3, time::toString);
         assertEquals(4, EVENTS.stream().filter("interrupted"::equals).count(), EVENTS::toString);
     }
 
     @Test
     void aWaitingWorkflowDoesNotUseTheGracePeriod() throws Exception {
-        Container container = start("60s", Waiting.class);
+        Container container = start(2 * LIMIT.toSeconds() + "s", Waiting.class);
         container.get(Workflows.class).start(Waiting.class, "w", "");
         assertTrue(STARTED.tryAcquire(LIMIT.toSeconds(), TimeUnit.SECONDS));
         Duration time = timeToClose(container);
-        assertTrue(time.toSeconds() < 10, time::toString);
+        assertTrue(time.compareTo(LIMIT) < 0, time::toString);
     }
 }

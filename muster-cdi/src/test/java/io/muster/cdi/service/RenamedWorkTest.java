@@ -10,12 +10,12 @@ import io.muster.cdi.Warnings;
 import io.muster.service.Services;
 import io.muster.service.internal.builds.StoredName;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -188,9 +188,9 @@ class RenamedWorkTest {
 
     private void awaitTasks() {
         Services services = nodes.get(1).get(ServiceRuntime.class).services();
-        services.node().groups().forEach(group -> services.node().awaitLeader(group, Duration.ofMinutes(1)));
+        services.node().groups().forEach(group -> services.node().awaitLeader(group, Timeouts.minutes(1)));
         services.topics().durable("orders", String.class).publish("tea");
-        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        long deadline = System.nanoTime() + Timeouts.minutes(1).toNanos();
         while (services.tasks().list().size() < 2) {
             assertTrue(deadline - System.nanoTime() > 0, "the tasks were not stored");
             LockSupport.parkNanos(5_000_000);

@@ -8,6 +8,7 @@ import io.muster.cdi.ClusterEntity;
 import io.muster.cdi.Container;
 import io.muster.service.entity.Entities;
 import io.muster.service.entity.Rpc;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -142,7 +143,7 @@ class SqlBindingTest {
 
         // The failed start has released the data directory.
         try (Container container = start("reports")) {
-            assertEquals("reports", container.get(Databases.class).book().get(30, TimeUnit.SECONDS));
+            assertEquals("reports", container.get(Databases.class).book().get(Timeouts.scale(30), TimeUnit.SECONDS));
         }
     }
 }

@@ -3,6 +3,8 @@ package io.muster.generated.recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.muster.testing.scale.SeedRange;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,12 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Takes generated builds of a bean through rollouts, crashes and forced replays, and checks every answer. */
 @Tag("slow")
 class GeneratedRecoveryTest {
-    private static final long FIRST = Long.getLong("muster.recovery.seed", 1);
-    private static final int SEEDS =
-            Integer.getInteger("muster.recovery.count", Boolean.getBoolean("muster.deep") ? 1_000 : 5);
+    private static final SeedRange SEEDS = SeedRange.of(5, 1_000);
 
     /** Virtual time does not bound a snapshot that takes exponential time. */
-    private static final Duration SEED_LIMIT = Duration.ofMinutes(2);
+    private static final Duration SEED_LIMIT = Timeouts.minutes(2);
 
     private final Map<String, Integer> coverage = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
@@ -30,13 +30,12 @@ class GeneratedRecoveryTest {
     @Test
     void everyAnswerStaysTrue(@TempDir Path directory) throws IOException {
         try (Builds builds = new Builds(directory)) {
-            for (int i = 0; i < SEEDS; i++) {
-                long seed = FIRST + i;
+            for (long seed : SEEDS.toArray()) {
                 assertTimeoutPreemptively(SEED_LIMIT, () -> run(seed, builds), "seed " + seed);
             }
         }
-        System.out.println(SEEDS + " seeds: " + coverage);
-        assertEquals(List.of(), failures, "repeat a seed with -Dmuster.recovery.seed=N -Dmuster.recovery.count=1");
+        System.out.println(SEEDS.count() + " seeds: " + coverage);
+        assertEquals(List.of(), failures);
     }
 
     private void run(long seed, Builds builds) {
@@ -44,8 +43,8 @@ class GeneratedRecoveryTest {
             try {
                 run.run();
             } catch (AssertionError | RuntimeException e) {
-                failures.add(
-                        "seed " + seed + ": " + e.toString().lines().findFirst().orElseThrow());
+                failures.add(e.toString().lines().findFirst().orElseThrow() + "; repeat it with "
+                        + SeedRange.command("GeneratedRecoveryTest", seed));
                 System.out.println(run.timeline() + "\n" + failures.getLast());
                 e.printStackTrace(System.out);
             }

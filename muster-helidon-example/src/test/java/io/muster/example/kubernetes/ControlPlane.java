@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import jakarta.json.JsonObject;
 import jakarta.json.spi.JsonProvider;
 import java.io.File;
@@ -42,7 +43,7 @@ public final class ControlPlane implements AutoCloseable {
     static final JsonProvider JSON = JsonProvider.provider();
     static final String CORE = "/api/v1/namespaces/default/";
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Timeouts.minutes(3);
     private static final List<String> PROGRAMS =
             List.of("etcd", "kube-apiserver", "kube-controller-manager", "kubectl");
     private static final String CONTROLLERS = "statefulset-controller,deployment-controller,replicaset-controller,"
@@ -205,7 +206,7 @@ public final class ControlPlane implements AutoCloseable {
             Path log = directory.resolve("kubectl.log");
             Process process = process(command, log).start();
             try {
-                assertTrue(process.waitFor(10, TimeUnit.MINUTES), () -> command + " does not end");
+                assertTrue(process.waitFor(Timeouts.scale(10), TimeUnit.MINUTES), () -> command + " does not end");
                 return new Answer(process.exitValue(), Files.readString(log).strip());
             } finally {
                 process.destroyForcibly();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.function.LongConsumer;
 public final class ServiceLoad implements AutoCloseable {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration PATIENCE = Timeouts.minutes(1);
     private static final int WALLETS = 24;
 
     private final Kubelet kubelet;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 
 /** Runs {@code LocalCluster.java} for the example, with its own data and ports and without a build. */
 final class Launcher {
-    static final Duration TIMEOUT = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Timeouts.minutes(5);
     private static final int PORTS = 14;
 
     private final Path directory;
@@ -94,7 +95,7 @@ final class Launcher {
 
     /** Returns a client of a member, or with 11 of the first client. */
     NodeClient http(int node) {
-        return new NodeClient(base + node, Duration.ofSeconds(30));
+        return new NodeClient(base + node, Timeouts.seconds(30));
     }
 
     Path data() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Answer;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +45,7 @@ class LocalClusterIT {
             ProcessHandle leader =
                     ProcessHandle.of(Long.parseLong(kill.group(2))).orElseThrow();
             leader.destroyForcibly();
-            leader.onExit().get(1, TimeUnit.MINUTES);
+            leader.onExit().get(Timeouts.scale(1), TimeUnit.MINUTES);
             launcher.run("start").end(0);
             assertEquals(
                     "hello",

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -101,7 +102,7 @@ class WindowsIT {
     @AfterAll
     static void stopWine() throws Exception {
         if (environment != null) {
-            assertTrue(run(directory, "wineserver", "--kill").process().waitFor(1, TimeUnit.MINUTES));
+            assertTrue(run(directory, "wineserver", "--kill").process().waitFor(Timeouts.scale(1), TimeUnit.MINUTES));
             run(directory, "wineserver", "--wait").end(0);
         }
     }

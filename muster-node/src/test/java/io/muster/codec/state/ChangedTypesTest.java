@@ -19,6 +19,7 @@ import io.muster.codec.shape.Subclasses;
 import io.muster.codec.state.TypeSamples.Sample;
 import io.muster.codec.type.MemberAccess;
 import io.muster.codec.type.RemovedMembers;
+import io.muster.testing.scale.Timeouts;
 import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.net.URI;
@@ -117,7 +118,7 @@ class ChangedTypesTest {
 
     /** Most pairs are refused, and exceptions are much cheaper on the short stack of a new thread. */
     private void checkAllPairs(Channel channel) {
-        assertEquals(Set.of(), assertTimeoutPreemptively(Duration.ofMinutes(5), () -> misreadPairs(channel)));
+        assertEquals(Set.of(), assertTimeoutPreemptively(Timeouts.minutes(5), () -> misreadPairs(channel)));
     }
 
     private Set<String> misreadPairs(Channel channel) {

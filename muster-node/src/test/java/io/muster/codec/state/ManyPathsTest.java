@@ -17,6 +17,7 @@ import io.muster.codec.state.SameBuildTest.Holder;
 import io.muster.codec.type.OlderReaders;
 import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
+import io.muster.testing.scale.ScaledTimeout;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,13 +34,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Saves, loads, hashes, copies and exports values that have far more paths than objects. */
 @Tag("slow")
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@ScaledTimeout(seconds = 60)
 class ManyPathsTest {
     static class Task {
         Task first;

@@ -9,6 +9,7 @@ import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
+import io.muster.testing.scale.FirstSeed;
 import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Makes the same random calls on a plain bean and on one that is saved and restored at random points. Both must give
- * the same results and exceptions, unless the snapshot has reported a field. {@code -Drestore.seed=N} runs one seed.
+ * the same results and exceptions, unless the snapshot has reported a field.
  */
 @Tag("slow")
 class RestorePropertyTest {
@@ -38,14 +39,13 @@ class RestorePropertyTest {
 
     @Test
     void aRestoredBeanBehavesLikeAPlainOne() {
-        Long seed = Long.getLong("restore.seed");
-        check(seed == null ? 0 : seed, seed == null ? 20 : 1);
+        check(FirstSeed.VALUE, 20);
     }
 
     @Test
     @Tag("deep")
     void aRestoredBeanBehavesLikeAPlainOneForManySeeds() {
-        check(20, 300);
+        check(FirstSeed.VALUE + 20, 300);
     }
 
     private static void check(long first, int seeds) {
@@ -53,7 +53,7 @@ class RestorePropertyTest {
         for (long seed = first; seed < first + seeds; seed++) {
             restores += run(seed);
         }
-        assertTrue(restores >= seeds * 10 || seeds == 1, "too many snapshots were reported: " + restores);
+        assertTrue(restores >= seeds * 10, "too many snapshots were reported: " + restores);
     }
 
     /** Returns the number of restores. */

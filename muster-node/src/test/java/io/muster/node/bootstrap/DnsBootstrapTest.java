@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.transport.Loopback;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,9 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
+@ScaledTimeout(seconds = 120)
 @Tag("deep")
 class DnsBootstrapTest extends WithCluster {
     private volatile List<String> records = List.of();

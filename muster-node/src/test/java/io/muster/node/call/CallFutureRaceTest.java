@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.duty.Race;
 import io.muster.node.env.NodeEnvironment;
+import io.muster.testing.scale.Timeouts;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -39,7 +40,7 @@ class CallFutureRaceTest {
         }
 
         int awaitResult() {
-            return get(TimeUnit.SECONDS.toNanos(20));
+            return get(Timeouts.seconds(20).toNanos());
         }
     }
 

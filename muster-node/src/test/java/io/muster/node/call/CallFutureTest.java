@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Await;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -56,7 +56,7 @@ class CallFutureTest {
                     one.complete(
                             switch (kind) {
                                 case 0 -> future.get();
-                                case 1 -> future.get(30, TimeUnit.SECONDS);
+                                case 1 -> future.get(Timeouts.scale(30), TimeUnit.SECONDS);
                                 default -> future.join();
                             });
                 } catch (InterruptedException | ExecutionException | TimeoutException e) {
@@ -66,7 +66,7 @@ class CallFutureTest {
         }
         future.settle("all");
         for (CompletableFuture<String> one : got) {
-            assertEquals("all", one.get(30, TimeUnit.SECONDS));
+            assertEquals("all", one.get(Timeouts.scale(30), TimeUnit.SECONDS));
         }
     }
 
@@ -77,7 +77,7 @@ class CallFutureTest {
         assertThrows(InterruptedException.class, future::get);
         CompletableFuture<Thread> continued = future.thenApply(value -> Thread.currentThread());
         future.settle("late");
-        assertNotSame(Thread.currentThread(), continued.get(30, TimeUnit.SECONDS));
+        assertNotSame(Thread.currentThread(), continued.get(Timeouts.scale(30), TimeUnit.SECONDS));
         assertEquals("late", future.get());
     }
 
@@ -108,7 +108,7 @@ class CallFutureTest {
                     "it waits",
                     () -> waiter.getState() == Thread.State.WAITING || waiter.getState() == Thread.State.TIMED_WAITING);
             end.accept(mine);
-            assertTrue(waiter.join(Duration.ofSeconds(30)), "the waiter goes on");
+            assertTrue(waiter.join(Timeouts.seconds(30)), "the waiter goes on");
         }
     }
 }

@@ -14,6 +14,8 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Await;
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 class CallLimiterTest {
     private static final CommandId ID = new CommandId(1, 1);
 
@@ -42,7 +43,7 @@ class CallLimiterTest {
     }
 
     private static long soon() {
-        return System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
+        return System.nanoTime() + Timeouts.seconds(40).toNanos();
     }
 
     /** Starts a caller that waits for capacity, and returns the result of its {@code enter}. */
@@ -142,7 +143,9 @@ class CallLimiterTest {
         var small = waiter(limiter, 10);
         Await.until("both wait", () -> sleeps.get() >= 2);
         limiter.leave(10);
-        assertEquals(Optional.empty(), small.orTimeout(10, TimeUnit.SECONDS).join());
+        assertEquals(
+                Optional.empty(),
+                small.orTimeout(Timeouts.scale(10), TimeUnit.SECONDS).join());
         limiter.leave(90);
         assertEquals(Optional.empty(), large.join());
     }

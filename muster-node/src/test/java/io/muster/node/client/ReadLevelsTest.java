@@ -15,6 +15,7 @@ import io.muster.read.ReadOptions;
 import io.muster.read.SessionToken;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
+import io.muster.testing.scale.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -102,7 +103,7 @@ class ReadLevelsTest extends WithCluster {
                     .call("x".getBytes(StandardCharsets.UTF_8), WriteOptions.of(Cluster.TIMEOUT))
                     .index();
             for (Cluster.Member member : cluster.running()) {
-                group(member).whenApplied(index, Cluster.TIMEOUT).get(30, TimeUnit.SECONDS);
+                group(member).whenApplied(index, Cluster.TIMEOUT).get(Timeouts.scale(30), TimeUnit.SECONDS);
                 assertEquals(i, member.local().size());
             }
         }

@@ -15,6 +15,8 @@ import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Await;
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,9 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 class WatchesTest {
     /** A group view whose values the test sets. */
     private static final class FakeView implements GroupView {
@@ -196,7 +197,7 @@ class WatchesTest {
                     calls.incrementAndGet();
                     entered.countDown();
                     try {
-                        return gate.await(1, TimeUnit.MINUTES);
+                        return gate.await(Timeouts.scale(1), TimeUnit.MINUTES);
                     } catch (InterruptedException e) {
                         throw new AssertionError(e);
                     }
@@ -204,7 +205,7 @@ class WatchesTest {
                 .atLeast(1);
         view.members = List.of(member("n1", Member.Role.VOTER));
         watches.evaluate();
-        assertTrue(entered.await(1, TimeUnit.MINUTES));
+        assertTrue(entered.await(Timeouts.scale(1), TimeUnit.MINUTES));
         CompletableFuture<Long> leads = watches.isLeader();
         view.leadingTerm = 7;
         watches.evaluate();
@@ -265,6 +266,6 @@ class WatchesTest {
         watches.evaluate();
         assertEquals(0, watches.open());
         watches.close(new NotReadyException(Phase.STOPPED, "stops", null));
-        assertThrows(NotReadyException.class, () -> watches.awaitLeader(Duration.ofMinutes(1)));
+        assertThrows(NotReadyException.class, () -> watches.awaitLeader(Timeouts.minutes(1)));
     }
 }

@@ -3,6 +3,7 @@ package io.muster.node.env;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.muster.testing.scale.Timeouts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +46,7 @@ class AnswerRunnerTest {
                 end.join();
             });
         }
-        Assertions.assertTrue(begun.await(30, TimeUnit.SECONDS));
+        Assertions.assertTrue(begun.await(Timeouts.scale(30), TimeUnit.SECONDS));
         end.complete(true);
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterEvent;
+import io.muster.testing.scale.Timeouts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,10 +29,10 @@ final class DroppedEventsTest {
         });
         for (int term = 0; term < 1100; term++) {
             hub.publish(new ClusterEvent.MemberJoined("muster-quiet", term, "n2"));
-            blocked.get(30, TimeUnit.SECONDS);
+            blocked.get(Timeouts.scale(30), TimeUnit.SECONDS);
         }
         released.complete(true);
-        assertTrue(all.await(30, TimeUnit.SECONDS));
+        assertTrue(all.await(Timeouts.scale(30), TimeUnit.SECONDS));
         assertEquals(new ClusterEvent.EventsDropped("muster-quiet", 76, "n1", 75), heard.get(1));
         assertEquals(new ClusterEvent.MemberJoined("muster-quiet", 76, "n2"), heard.get(2));
     }

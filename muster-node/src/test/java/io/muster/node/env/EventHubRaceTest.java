@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ClusterEvent;
 import io.muster.duty.Race;
+import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -60,7 +61,7 @@ class EventHubRaceTest {
 
         boolean arrived() {
             try {
-                return all.await(20, TimeUnit.SECONDS);
+                return all.await(Timeouts.scale(20), TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }

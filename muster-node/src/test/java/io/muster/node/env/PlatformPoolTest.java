@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.node.fixture.Await;
+import io.muster.testing.scale.Timeouts;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,7 +48,7 @@ class PlatformPoolTest {
             CountDownLatch done = new CountDownLatch(2);
             pool.run("test", () -> pool.run("test", done::countDown));
             pool.run("test", done::countDown);
-            assertTrue(done.await(20, TimeUnit.SECONDS), "round " + round);
+            assertTrue(done.await(Timeouts.scale(20), TimeUnit.SECONDS), "round " + round);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.muster.WriteOptions;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import io.muster.testing.scale.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ class ManyGroupsTest extends WithCluster {
         // machine.
         cluster = Cluster.of(directory, 3)
                 .moreGroups(GROUPS)
-                .with("muster.election-timeout", "3s")
+                .with("muster.election-timeout", Timeouts.scale(3) + "s")
                 .with("muster.heartbeat-interval", "300ms");
         cluster.startFirst(3);
         for (String group : GROUPS) {

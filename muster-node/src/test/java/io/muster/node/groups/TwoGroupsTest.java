@@ -11,6 +11,7 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.Directories;
 import io.muster.node.fixture.WithCluster;
+import io.muster.testing.scale.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ class TwoGroupsTest extends WithCluster {
 
     private static void write(Cluster.Member by, String group, String line) {
         try {
-            submit(by, group, line).get(30, TimeUnit.SECONDS);
+            submit(by, group, line).get(Timeouts.scale(30), TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError(group, e);
         }
@@ -103,6 +104,6 @@ class TwoGroupsTest extends WithCluster {
         }
         assertFalse(blocked.isDone());
         cluster.running().forEach(member -> member.journal().gate.countDown());
-        assertNotNull(blocked.get(30, TimeUnit.SECONDS));
+        assertNotNull(blocked.get(Timeouts.scale(30), TimeUnit.SECONDS));
     }
 }

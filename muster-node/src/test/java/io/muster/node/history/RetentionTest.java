@@ -17,6 +17,7 @@ import io.muster.log.LogDevice;
 import io.muster.node.fixture.Await;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Storage;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The history of a real node, on a disk whose size the test sets. */
 @Tag("slow")
 class RetentionTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final String GROUP = MusterNode.DEFAULT_GROUP;
     private static final long CAPACITY = 4 << 20;
 

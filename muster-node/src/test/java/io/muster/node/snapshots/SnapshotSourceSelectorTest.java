@@ -8,16 +8,16 @@ import io.muster.raft.EntryId;
 import io.muster.snapshot.SnapshotDownload.Pace;
 import io.muster.snapshot.SnapshotWriter;
 import io.muster.snapshot.Snapshots;
+import io.muster.testing.scale.ScaledTimeout;
 import io.muster.wire.Call;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A snapshot comes from a follower if possible, and otherwise from the leader. */
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 @Tag("deep")
 class SnapshotSourceSelectorTest extends SnapshotWorkers {
     private final List<SnapshotWorkerNode.Sent> asked = new ArrayList<>();

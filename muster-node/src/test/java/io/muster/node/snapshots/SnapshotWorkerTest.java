@@ -15,17 +15,17 @@ import io.muster.raft.SnapshotMark;
 import io.muster.snapshot.SnapshotReader;
 import io.muster.snapshot.SnapshotWriter;
 import io.muster.snapshot.Snapshots;
+import io.muster.testing.scale.ScaledTimeout;
+import io.muster.testing.scale.Timeouts;
 import io.muster.wire.Call;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
+@ScaledTimeout(seconds = 60)
 @Tag("slow")
 class SnapshotWorkerTest extends SnapshotWorkers {
     @Test
@@ -370,7 +370,7 @@ class SnapshotWorkerTest extends SnapshotWorkers {
         Await.until("the snapshot is there", () -> !pair[1].store.marks(1).isEmpty());
         for (DutyRunner runner : runners) {
             runner.stop();
-            assertTrue(runner.join(TimeUnit.SECONDS.toNanos(10)));
+            assertTrue(runner.join(Timeouts.seconds(10).toNanos()));
         }
         assertEquals(List.of("fetched 1/100"), pair[1].reports);
         try (SnapshotReader reader = pair[1].store.read(1, mark.last()).orElseThrow()) {

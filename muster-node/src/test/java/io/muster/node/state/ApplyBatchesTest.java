@@ -6,8 +6,8 @@ import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.WriteOptions;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,9 +26,9 @@ class ApplyBatchesTest {
                 .dataDirectory(directory)
                 .handler(MusterNode.DEFAULT_GROUP, (command, context) -> command)
                 .start()) {
-            node.awaitLeader(Duration.ofSeconds(10));
+            node.awaitLeader(Timeouts.seconds(10));
             Group group = node.group(MusterNode.DEFAULT_GROUP);
-            WriteOptions options = WriteOptions.of(Duration.ofSeconds(30));
+            WriteOptions options = WriteOptions.of(Timeouts.seconds(30));
             long before = node.metrics().getOrDefault("muster_apply_batches_total", 0L);
             CompletableFuture<?>[] answers = Stream.generate(() -> group.submit(new byte[16], options))
                     .limit(WRITES)

@@ -13,11 +13,10 @@ import io.muster.node.env.NodeHealth;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.spi.CommandHandler;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,7 +86,7 @@ class PublishedStateRaceTest {
                 assertEquals(DIGESTS.get((int) seen.index()), seen.value(), () -> "at index " + seen.index());
                 assertTrue(seen.index() >= before, "never goes back");
                 before = seen.index();
-                long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+                long deadline = System.nanoTime() + Timeouts.seconds(20).toNanos();
                 assertTrue(state.read(() -> counter.high == 1000 * counter.low, deadline), "whole commands only");
             }
         }
@@ -108,7 +107,7 @@ class PublishedStateRaceTest {
         CommandHandler busy = (command, context) -> {
             Thread reader = Thread.ofVirtual().start(() -> seen.add(state.get().digest()));
             try {
-                assertTrue(reader.join(Duration.ofSeconds(20)), "does not wait for the command");
+                assertTrue(reader.join(Timeouts.seconds(20)), "does not wait for the command");
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }

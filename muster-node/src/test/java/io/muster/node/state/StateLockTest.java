@@ -3,6 +3,7 @@ package io.muster.node.state;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -28,6 +29,6 @@ class StateLockTest {
         FutureTask<Boolean> patient = waitingReader(600_000);
         assertFalse(waitingReader(900).get(30, TimeUnit.SECONDS));
         lock.unlockWrite();
-        assertTrue(patient.get(30, TimeUnit.SECONDS));
+        assertTrue(patient.get(Timeouts.scale(30), TimeUnit.SECONDS));
     }
 }

@@ -7,7 +7,7 @@ import io.muster.WriteOptions;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -126,7 +126,7 @@ class CompactionTest extends WithCluster {
             }
             leader.node()
                     .group(Cluster.SECOND)
-                    .submit(new byte[] {'y'}, WriteOptions.of(Duration.ofSeconds(30)))
+                    .submit(new byte[] {'y'}, WriteOptions.of(Timeouts.seconds(30)))
                     .join();
             return leader.node().metrics().getOrDefault("muster_log_segments_gone_total", 0L) > 1;
         });

@@ -17,6 +17,7 @@ import io.muster.log.NoSpaceException;
 import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.WithCluster;
+import io.muster.testing.scale.ScaledTimeout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,12 +33,11 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When no further segment fits on a disk, no data is lost, callers learn why, and another node leads. */
-@Timeout(120)
+@ScaledTimeout(seconds = 120)
 @Tag("deep")
 class DiskFullTest extends WithCluster {
     private static final String PADDING = "x".repeat(8 << 10);

@@ -18,6 +18,7 @@ import io.muster.node.fixture.Await;
 import io.muster.node.fixture.Cluster;
 import io.muster.node.fixture.PassingLog;
 import io.muster.node.fixture.WithCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -126,9 +127,8 @@ class FaultyLogTest extends WithCluster {
         log.fails = true;
         List<CompletableFuture<CommandResult>> calls = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            calls.add(leader.node()
-                    .group(Cluster.GROUP)
-                    .submit(new byte[] {'x'}, WriteOptions.of(Duration.ofMinutes(10))));
+            calls.add(
+                    leader.node().group(Cluster.GROUP).submit(new byte[] {'x'}, WriteOptions.of(Timeouts.minutes(10))));
         }
         // Starting a peer causes some write on the leader, whose fsync then fails.
         cluster.start(cluster.indexOf(leader) == 0 ? 1 : 0);

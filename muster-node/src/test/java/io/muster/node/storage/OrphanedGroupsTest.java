@@ -13,9 +13,9 @@ import io.muster.node.fixture.Journal;
 import io.muster.node.fixture.LogLines;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.Storage;
+import io.muster.testing.scale.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -53,7 +53,7 @@ class OrphanedGroupsTest {
         byte[] count = {};
         for (int i = 0; i < WRITES; i++) {
             count = node.group(group)
-                    .call(new byte[500], WriteOptions.of(Duration.ofSeconds(10)))
+                    .call(new byte[500], WriteOptions.of(Timeouts.seconds(10)))
                     .bytes();
         }
         return Integer.parseInt(new String(count, StandardCharsets.UTF_8));

@@ -15,6 +15,7 @@ import io.muster.node.remote.RemoteGroup;
 import io.muster.node.remote.StandbyReads;
 import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
+import io.muster.testing.scale.Timeouts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -98,7 +99,7 @@ class BoundedReadsTest {
     private void begin(int count, boolean sendable) throws InterruptedException {
         for (int i = 0; i < count; i++) {
             results.add(CompletableFuture.supplyAsync(() -> read(sendable, LONG), Thread::startVirtualThread));
-            assertTrue(blocked.tryAcquire(30, TimeUnit.SECONDS));
+            assertTrue(blocked.tryAcquire(Timeouts.scale(30), TimeUnit.SECONDS));
         }
     }
 
@@ -113,7 +114,7 @@ class BoundedReadsTest {
         applied.complete("local");
         int remote = 0;
         for (CompletableFuture<String> result : results) {
-            remote += result.get(30, TimeUnit.SECONDS).equals("remote") ? 1 : 0;
+            remote += result.get(Timeouts.scale(30), TimeUnit.SECONDS).equals("remote") ? 1 : 0;
         }
         return remote;
     }

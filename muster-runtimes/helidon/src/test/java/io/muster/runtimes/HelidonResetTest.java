@@ -10,9 +10,9 @@ import io.muster.cdi.Replicated;
 import io.muster.service.job.Jobs;
 import io.muster.service.workflow.StartOptions;
 import io.muster.testing.TestNode;
+import io.muster.testing.scale.Timeouts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -76,7 +76,7 @@ class HelidonResetTest {
         assertEquals(0, guests.greeted());
 
         guests.invite("ann");
-        jobs.of(Greeter::greet).handle("ann").join(Duration.ofSeconds(30));
+        jobs.of(Greeter::greet).handle("ann").join(Timeouts.seconds(30));
 
         assertEquals(1, guests.greeted());
     }

@@ -16,6 +16,7 @@ import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import io.muster.spi.ContextCarrier;
+import io.muster.testing.scale.Timeouts;
 import io.quarkus.test.InjectMock;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.mockito.InjectSpy;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 @QuarkusTest
 class MockedActivitiesTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Timeouts.seconds(60);
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();
 
     @InjectMock

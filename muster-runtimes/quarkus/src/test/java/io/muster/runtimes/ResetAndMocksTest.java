@@ -13,6 +13,7 @@ import io.muster.service.job.Jobs;
 import io.muster.service.topic.Topics;
 import io.muster.service.workflow.StartOptions;
 import io.muster.testing.TestNode;
+import io.muster.testing.scale.Timeouts;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.test.InjectMock;
 import io.quarkus.test.junit.QuarkusTest;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("deep")
 @QuarkusTest
 class ResetAndMocksTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Timeouts.seconds(30);
 
     @InjectMock
     Mailer mailer;

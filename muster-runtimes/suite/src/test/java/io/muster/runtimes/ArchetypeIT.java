@@ -8,6 +8,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Generates projects from the archetype and runs them. They use a Maven repository with the jars of this build. */
 class ArchetypeIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Timeouts.minutes(8);
     private static final String VERSION = System.getProperty("project.version");
     private static final Path ROOT = Path.of("../..");
 
@@ -124,7 +125,7 @@ class ArchetypeIT {
                 for (int reload = 1; reload <= 2; reload++) {
                     Files.writeString(resource, source.replace("\\n", " after reload " + reload));
                     String expected = 5 * reload + " after reload " + reload;
-                    Await.until(expected + "; see " + project, Duration.ofMinutes(2), () -> client.get("/stock/A1")
+                    Await.until(expected + "; see " + project, Timeouts.minutes(2), () -> client.get("/stock/A1")
                             .body()
                             .equals(expected));
                     assertEquals(

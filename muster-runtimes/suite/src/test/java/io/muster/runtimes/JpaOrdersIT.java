@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Await;
 import io.muster.testing.process.PostgresServer;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Places orders with JPA and the outbox on PostgreSQL, under rollbacks and a kill of the node around each commit. */
 class JpaOrdersIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Duration START = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
+    private static final Duration START = Timeouts.minutes(4);
 
     /** Committed orders whose step must fail, each with a part of its failure. */
     private static final Map<String, String> FAILING =

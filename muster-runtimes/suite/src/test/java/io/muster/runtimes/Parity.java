@@ -2,11 +2,11 @@ package io.muster.runtimes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.testing.scale.Timeouts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ final class Parity {
                         URI.create("http://127.0.0.1:" + server.httpPort() + path + "?name=n" + calls))
                 .method(method, HttpRequest.BodyPublishers.noBody())
                 .header("Visitor", "v" + calls)
-                .timeout(Duration.ofMinutes(1))
+                .timeout(Timeouts.minutes(1))
                 .build();
         HttpResponse<String> response =
                 HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();

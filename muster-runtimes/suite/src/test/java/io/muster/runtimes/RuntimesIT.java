@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,8 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the same application on three nodes of each runtime. Their output stays in {@code target/runs}. */
 class RuntimesIT {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration START = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Timeouts.minutes(1);
+    private static final Duration START = Timeouts.minutes(4);
     private static final Path THIS_JDK = Path.of(System.getProperty("java.home"));
 
     private final List<Server> servers = new ArrayList<>();

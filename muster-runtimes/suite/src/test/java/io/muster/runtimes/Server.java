@@ -7,6 +7,7 @@ import io.muster.testing.process.Answer;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
 
 /** One process of a runtime, which is one node of the cluster. */
 final class Server implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Timeouts.seconds(60);
 
     private static final String TOKEN = "the-token-of-the-runtime-suite-0123456789";
 

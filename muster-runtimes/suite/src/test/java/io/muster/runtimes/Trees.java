@@ -1,11 +1,11 @@
 package io.muster.runtimes;
 
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,6 +28,6 @@ final class Trees {
         List<ProcessHandle> all = Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();
         all.forEach(ProcessHandle::destroyForcibly);
-        Await.until("the end of process " + process.pid(), Duration.ofMinutes(1), () -> !process.isAlive());
+        Await.until("the end of process " + process.pid(), Timeouts.minutes(1), () -> !process.isAlive());
     }
 }

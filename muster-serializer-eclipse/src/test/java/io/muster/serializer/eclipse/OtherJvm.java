@@ -2,6 +2,7 @@ package io.muster.serializer.eclipse;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ final class OtherJvm {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(process.waitFor(5, TimeUnit.MINUTES), "the program has not ended");
+            assertTrue(process.waitFor(Timeouts.scale(5), TimeUnit.MINUTES), "the program has not ended");
             return process.exitValue() + " " + Files.readString(output);
         } finally {
             process.destroyForcibly();

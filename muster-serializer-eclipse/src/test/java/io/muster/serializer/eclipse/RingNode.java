@@ -6,6 +6,7 @@ import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.ObjectGraph;
 import io.muster.StateMachine;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.List;
 
 /** A node whose state is a ring of links, each with a chord. As a program it prints the ring that it finds. */
 final class RingNode {
-    static final Duration TIMEOUT = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Timeouts.minutes(1);
 
     private RingNode() {}
 

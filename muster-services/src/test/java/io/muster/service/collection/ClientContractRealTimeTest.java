@@ -10,7 +10,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.testing.proxy.FreePort;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -41,11 +41,11 @@ class ClientContractRealTimeTest extends CollectionContract {
         port = FreePort.lease();
         member = Services.start(
                 node("n1").port(port.number()).property("muster.data.dir", "memory:"), Service.COLLECTIONS);
-        member.node().awaitLeader("muster-data", Duration.ofSeconds(30));
+        member.node().awaitLeader("muster-data", Timeouts.seconds(30));
         String address = "127.0.0.1:" + port.number();
         client = Services.start(
                 node("web").property("muster.role", "client").peers("n1=" + address), Service.COLLECTIONS);
-        client.node().awaitLeader("muster-data", Duration.ofSeconds(30));
+        client.node().awaitLeader("muster-data", Timeouts.seconds(30));
     }
 
     @AfterAll

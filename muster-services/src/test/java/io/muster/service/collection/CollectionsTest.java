@@ -23,6 +23,7 @@ import io.muster.testing.linear.Model;
 import io.muster.testing.linear.Models;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.linear.Verdict;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -223,7 +224,7 @@ class CollectionsTest {
 
     @Test
     void mapAndQueueHistoriesAreLinearizableUnderFaults() {
-        for (long seed : ServiceCluster.seeds(2, 40)) {
+        for (long seed : SeedRange.of(2, 40).toArray()) {
             Clients clients = new Clients(seed);
             try (ServiceCluster cluster = new ServiceCluster(
                     seed, Map.of("muster.snapshot.entries", "50"), clients::start, Service.COLLECTIONS)) {

@@ -8,7 +8,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.Service;
 import io.muster.service.Services;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -25,7 +25,7 @@ class ContractTest extends CollectionContract {
     static void start() {
         services = Services.start(
                 MusterNode.builder().preset(Preset.TESTING).nodeId("n1").port(0).memory(), Service.COLLECTIONS);
-        services.node().awaitLeader("muster-data", Duration.ofSeconds(30));
+        services.node().awaitLeader("muster-data", Timeouts.seconds(30));
     }
 
     @AfterAll

@@ -10,7 +10,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.testing.process.Await;
-import java.time.Duration;
+import io.muster.testing.scale.Timeouts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ class RestrictionRealTimeTest {
             ReplicatedCounter invoices = services.collections().counter("invoices");
             assertEquals(1, invoices.increment());
             role.set("web");
-            Await.until("the new ticket is in force", Duration.ofSeconds(30), () -> List.of("web")
+            Await.until("the new ticket is in force", Timeouts.seconds(30), () -> List.of("web")
                     .equals(services.node().claims("n1").get("role")));
             assertEquals(
                     "MUSTER-0838",

@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
-import io.muster.service.ServiceCluster;
 import io.muster.service.deployment.Shop.Narrow;
 import io.muster.service.deployment.Shop.Wide;
 import io.muster.service.job.StoredSchedule;
 import io.muster.service.workflow.StartOptions;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -401,7 +401,7 @@ class DeploymentsTest {
     }
 
     static long[] seeds() {
-        return ServiceCluster.seeds(2, 20);
+        return SeedRange.of(2, 20).toArray();
     }
 
     @Tag("deep")

@@ -9,6 +9,7 @@ import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** On real threads a replica can be locked for longer than a read waits. */
 @Tag("slow")
 class BusyReplicaTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final Executor THREADS = Thread::startVirtualThread;
 
     @TempDir

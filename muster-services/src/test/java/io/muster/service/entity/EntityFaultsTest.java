@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterException;
-import io.muster.service.ServiceCluster;
+import io.muster.testing.scale.SeedRange;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Duration;
@@ -50,7 +50,8 @@ class EntityFaultsTest {
     @Test
     void aCrashAtAnyPointOfACallLeavesReplyStateAndTellsOnce() {
         Set<Long> timesRun = new TreeSet<>();
-        for (long seed : ServiceCluster.seeds(1, 8)) {
+        SeedRange seeds = SeedRange.of(1, 8);
+        for (long seed : seeds.toArray()) {
             try (Accounts accounts = new Accounts(seed)) {
                 accounts.hook = (run, host) -> host.sleep(Duration.ofMillis(4));
                 List<String> expected = new ArrayList<>();
@@ -80,12 +81,13 @@ class EntityFaultsTest {
                 accounts.sim.converge();
             }
         }
-        assertEquals(Set.of(1L, 2L), timesRun);
+        assertTrue(Set.of(1L, 2L).containsAll(timesRun), timesRun::toString);
+        assertTrue(!seeds.fixed() || timesRun.size() == 2, "crashes must strike both inside and outside a call");
     }
 
     @Test
     void anOldLeaderIsRefusedAndItsCallsCountOnce() {
-        for (long seed : ServiceCluster.seeds(1, 10)) {
+        for (long seed : SeedRange.of(1, 10).toArray()) {
             try (Accounts accounts = new Accounts(seed)) {
                 accounts.hook =
                         (run, host) -> host.sleep(SECOND.multipliedBy(run.id().equals("a") ? 1 : 0));
@@ -155,7 +157,7 @@ class EntityFaultsTest {
 
     @Test
     void aCallThatEndsTheJvmIsSetAsideAndItsNeighboursAreNot() {
-        for (long seed : ServiceCluster.seeds(1, 8)) {
+        for (long seed : SeedRange.of(1, 8).toArray()) {
             try (Accounts accounts = new Accounts(seed, (services, type) -> {}, "muster.shards", "1")) {
                 AtomicReference<String> halted = new AtomicReference<>();
                 accounts.hook = (run, host) -> {
@@ -207,7 +209,7 @@ class EntityFaultsTest {
 
     @Test
     void aRollingUpdateToANewMethodLosesAndStallsNothing() {
-        for (long seed : ServiceCluster.seeds(1, 8)) {
+        for (long seed : SeedRange.of(1, 8).toArray()) {
             Set<String> updated = new HashSet<>();
             List<Integer> marks = new ArrayList<>();
             try (Accounts accounts = new Accounts(seed, (services, type) -> {

@@ -8,6 +8,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class HaltingHandlerTest {
     private static final int HALTED = 42;
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Timeouts.seconds(60);
 
     @TempDir
     Path directory;

@@ -18,6 +18,7 @@ import io.muster.service.management.Setting;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Test;
 @Tag("deep")
 class ManagementServerRealTimeTest {
     private static final String TOKEN = "t".repeat(32);
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Timeouts.seconds(20);
 
     /** Saves itself, and fails at that after its first command. */
     static final class Fragile implements StateMachine<String, Void> {
@@ -153,7 +154,7 @@ class ManagementServerRealTimeTest {
             for (String unfinished :
                     List.of(post, post + "\r\n", post + "Authorization: Bearer " + TOKEN + "\r\n\r\n")) {
                 try (Socket socket = new Socket(loopback, hasty.address().getPort())) {
-                    socket.setSoTimeout(10_000);
+                    socket.setSoTimeout((int) Timeouts.scale(10_000));
                     socket.getOutputStream().write(unfinished.getBytes(StandardCharsets.UTF_8));
                     assertFalse(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                             .contains("200 OK"));

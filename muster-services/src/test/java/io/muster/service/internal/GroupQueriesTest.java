@@ -12,6 +12,7 @@ import io.muster.Requests;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Queries of a client on real threads, because the simulator has no bounded pools. */
 class GroupQueriesTest {
     private static final String GROUP = "muster-data";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Timeouts.seconds(20);
     /** More than the pool of the services has threads. */
     private static final int CALLERS = 40;
 
@@ -90,10 +91,10 @@ class GroupQueriesTest {
                             Thread::startVirtualThread))
                     .toList();
             try {
-                assertTrue(waiting.await(10, TimeUnit.SECONDS), "the queries have used up the pool");
+                assertTrue(waiting.await(Timeouts.scale(10), TimeUnit.SECONDS), "the queries have used up the pool");
                 CountDownLatch ownWork = new CountDownLatch(1);
                 member.node().host().system().execute("test", ownWork::countDown);
-                assertTrue(ownWork.await(10, TimeUnit.SECONDS));
+                assertTrue(ownWork.await(Timeouts.scale(10), TimeUnit.SECONDS));
             } finally {
                 caughtUp.complete(true);
             }

@@ -8,6 +8,7 @@ import io.muster.Preset;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Bursts of jobs on one real node, beside a pool of ten connections. */
 @Tag("deep")
 class BurstRealTimeTest {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = Timeouts.seconds(90);
     private static final int JOBS = 200;
 
     private final Services services = Services.start(

@@ -7,6 +7,7 @@ import io.muster.Preset;
 import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Tag("deep")
 class BusyNodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     @Test
     void aNodeTakesAndKeepsALockWhileUserCodeOccupiesAllCarriers() throws Exception {

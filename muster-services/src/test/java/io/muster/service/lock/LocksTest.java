@@ -19,6 +19,7 @@ import io.muster.testing.linear.Linearizability;
 import io.muster.testing.linear.Model;
 import io.muster.testing.linear.Recorder;
 import io.muster.testing.linear.Verdict;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,13 +124,13 @@ class LocksTest {
 
     @Test
     void aHolderThatIsCutOffKnowsBeforeTheNextGrant() {
-        for (long seed : ServiceCluster.seeds(3, 60)) {
+        for (long seed : SeedRange.of(3, 60).toArray()) {
             try (ServiceCluster cluster = cluster(seed)) {
                 Held held = take(cluster, "n1", "a");
                 CompletableFuture<Void> lost = held.lost();
                 CompletableFuture<Boolean> knew = queue(cluster, "n2", "a")
                         .thenApply(next -> !held.valid() && lost.isDone() && next.token() > held.token());
-                cluster.sim().runFor(Duration.ofMillis(500 + seed * 37));
+                cluster.sim().runFor(Duration.ofMillis(500 + seed % 61 * 37));
                 cluster.sim().partition("n1");
                 assertTrue(cluster.sim().await(knew), "seed " + seed);
                 cluster.sim().heal();
@@ -266,7 +267,7 @@ class LocksTest {
     @Test
     @Tag("deep")
     void historiesAreLinearizableUnderFaults() {
-        for (long seed : ServiceCluster.seeds(2, 40)) {
+        for (long seed : SeedRange.of(2, 40).toArray()) {
             Recorder recorder = new Recorder(new AtomicLong()::incrementAndGet);
             List<Long> tokens = new ArrayList<>();
             AtomicInteger clients = new AtomicInteger();

@@ -7,6 +7,7 @@ import io.muster.RequestException;
 import io.muster.service.Services;
 import io.muster.service.backup.internal.CopyResumption;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -20,8 +21,6 @@ import java.util.function.Supplier;
 
 /** One seed of the mixed run: load under faults, the oracles, a recovery, both again, and all retentions. */
 final class MixedRun {
-    static final String SEEDS = "muster.mixed.seeds";
-
     private static final Duration TICK = Duration.ofMillis(200);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int REQUESTS_AFTER_RECOVERY = 24;
@@ -115,8 +114,7 @@ final class MixedRun {
     }
 
     static String command(long seed) {
-        return "mvn test -pl muster-services -am -Dsurefire.failIfNoSpecifiedTests=false"
-                + " '-Dtest=MixedRunTest#allServicesKeepTheirPromisesUnderFaults' -D" + SEEDS + "=" + seed;
+        return SeedRange.command("MixedRunTest", seed);
     }
 
     private void load() {

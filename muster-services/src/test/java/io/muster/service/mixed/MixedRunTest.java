@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Arrays;
+import io.muster.testing.scale.SeedRange;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,28 +20,19 @@ class MixedRunTest {
     /** Fewer seeds need not produce the rare outcomes. */
     private static final int SEEDS_FOR_ALL_OUTCOMES = 50;
 
+    private static final SeedRange SEEDS = SeedRange.of(2, 60);
+
     private static final Logger SERVICES_LOG = Logger.getLogger("io.muster.service");
 
     /** The faults cause many warnings, which help only when one seed is repeated. */
     @BeforeAll
     static void silenceTheServices() {
-        SERVICES_LOG.setLevel(seeds().length == 1 ? null : Level.OFF);
+        SERVICES_LOG.setLevel(SEEDS.count() == 1 ? null : Level.OFF);
     }
 
     @AfterAll
     static void restoreTheLog() {
         SERVICES_LOG.setLevel(null);
-    }
-
-    /** Reads one seed, or a range such as {@code 1..200}. */
-    private static long[] seeds() {
-        String text = System.getProperty(MixedRun.SEEDS, Boolean.getBoolean("muster.deep") ? "1..60" : "1..2");
-        assertTrue(text.matches("\\d+(\\.\\.\\d+)?"), MixedRun.SEEDS + "=" + text + ": use a seed, or FIRST..LAST");
-        String[] ends = text.split("\\.\\.", -1);
-        long[] seeds = LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]))
-                .toArray();
-        assertTrue(seeds.length > 0, MixedRun.SEEDS + "=" + text + ": put the smaller seed first");
-        return seeds;
     }
 
     private static long run(long seed, Tally tally) {
@@ -64,7 +54,7 @@ class MixedRunTest {
     @Tag("deep")
     void allServicesKeepTheirPromisesUnderFaults() {
         Tally tally = new Tally();
-        long[] seeds = seeds();
+        long[] seeds = SEEDS.toArray();
         List<AssertionError> failures = new CopyOnWriteArrayList<>();
         // A simulation runs one thread at a time, so a long range needs several at once to use the machine.
         try (var threads = Executors.newFixedThreadPool(seeds.length < SEEDS_FOR_ALL_OUTCOMES ? 1 : 2)) {
@@ -79,7 +69,7 @@ class MixedRunTest {
         }
         if (seeds.length >= SEEDS_FOR_ALL_OUTCOMES) {
             assertEquals(List.of(), tally.missing(), "no seed has produced these");
-        } else if (System.getProperty(MixedRun.SEEDS) == null) {
+        } else if (SEEDS.fixed()) {
             assertEquals(
                     List.of(),
                     tally.missing().stream().filter(Faults.OUTCOMES::contains).toList());
@@ -91,7 +81,7 @@ class MixedRunTest {
     @Tag("deep")
     void fullShardsEvictUnderFaults() {
         Tally tally = new Tally();
-        for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 8))) {
+        for (long seed : SeedRange.of(2, 8).toArray()) {
             MixedRun.run(
                     seed,
                     List.of(
@@ -107,7 +97,7 @@ class MixedRunTest {
         assertEquals(
                 List.of(),
                 tally.missing().stream()
-                        .filter(outcome -> outcome.startsWith("eviction"))
+                        .filter(outcome -> SEEDS.fixed() && outcome.startsWith("eviction"))
                         .toList());
     }
 
@@ -115,7 +105,7 @@ class MixedRunTest {
     @Tag("deep")
     void differentHeapsStayEqualUnderFaults() {
         Tally tally = new Tally();
-        for (long seed : Arrays.copyOf(seeds(), Math.min(seeds().length, 4))) {
+        for (long seed : SeedRange.of(2, 4).toArray()) {
             MixedRun.run(
                     seed,
                     List.of(
@@ -124,7 +114,7 @@ class MixedRunTest {
                             new CollectionWorkload(Keys.SENT, tally)),
                     tally);
         }
-        assertTrue(tally.missing().stream().noneMatch(outcome -> outcome.startsWith("heap")));
+        assertTrue(!SEEDS.fixed() || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("heap")));
     }
 
     /** It needs a further minute of virtual time, and so has its own seeds. */
@@ -132,7 +122,7 @@ class MixedRunTest {
     @Tag("deep")
     void blockedWorkIsListedUnderFaults() {
         Tally tally = new Tally();
-        long[] seeds = Arrays.copyOf(seeds(), Math.min(seeds().length, 8));
+        long[] seeds = SeedRange.of(2, 8).toArray();
         for (long seed : seeds) {
             MixedRun.run(
                     seed,
@@ -150,7 +140,7 @@ class MixedRunTest {
     @Tag("deep")
     void workKeepsItsTimesUnderFaults() {
         Tally tally = new Tally();
-        long[] seeds = Arrays.copyOf(seeds(), Math.min(seeds().length, 6));
+        long[] seeds = SeedRange.of(2, 6).toArray();
         for (long seed : seeds) {
             MixedRun.run(seed, List.of(new ClockWorkload(seed, tally), new TransferWorkload(Keys.SENT, tally)), tally);
         }

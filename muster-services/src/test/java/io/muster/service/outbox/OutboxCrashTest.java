@@ -11,6 +11,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.MariaDbServer;
 import io.muster.testing.process.PostgresServer;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 @Tag("external")
 class OutboxCrashTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Timeouts.seconds(90);
 
     @TempDir
     Path directory;

@@ -10,6 +10,7 @@ import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
 import io.muster.service.lock.Held;
+import io.muster.testing.scale.SeedRange;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +74,7 @@ class SchedulesTest {
     @EnumSource(Misfire.class)
     @Tag("deep")
     void eachOccurrenceRunsInOrderOrIsSkippedUnderFaults(Misfire misfire) {
-        for (long seed : ServiceCluster.seeds(1, 25)) {
+        for (long seed : SeedRange.of(1, 25).toArray()) {
             seen.clear();
             try (ServiceCluster cluster = cluster(seed, EACH_SECOND.withMisfire(misfire))) {
                 SplittableRandom random =

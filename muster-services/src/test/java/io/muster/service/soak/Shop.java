@@ -17,6 +17,7 @@ import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.testing.scale.Timeouts;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
@@ -28,7 +29,7 @@ import java.util.UUID;
 
 /** An application that uses every budget of a node, with values of one size that do not repeat. */
 final class Shop {
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Timeouts.seconds(30);
 
     /** A kind of call. Those that are {@code steady} leave little but history, so no budget may refuse them. */
     enum Kind {

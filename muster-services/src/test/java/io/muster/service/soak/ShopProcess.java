@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
+import io.muster.testing.scale.Timeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,7 +13,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -71,7 +71,7 @@ final class ShopProcess {
         synchronized (this) {
             process.outputWriter().close();
         }
-        assertTrue(process.waitFor(2, TimeUnit.MINUTES), "a node has not stopped");
+        assertTrue(process.waitFor(Timeouts.scale(2), TimeUnit.MINUTES), "a node has not stopped");
     }
 
     void kill() {
@@ -113,7 +113,7 @@ final class ShopProcess {
                 shop.keeps(Shop.Kind.valueOf(words[1]), Integer.parseInt(words[2]), Long.parseLong(words[3]));
             case "build" -> shop.write(0, false).split(" ", -1)[1];
             case "metric" -> shop.metric(words[1]);
-            case "backup" -> shop.services().backup(OutputStream.nullOutputStream(), Duration.ofMinutes(3)) != null;
+            case "backup" -> shop.services().backup(OutputStream.nullOutputStream(), Timeouts.minutes(3)) != null;
             case "heap" -> liveHeap() >> 20;
             default -> throw new IllegalArgumentException(words[0]);
         };

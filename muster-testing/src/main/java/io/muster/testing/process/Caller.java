@@ -1,5 +1,6 @@
 package io.muster.testing.process;
 
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -17,7 +18,7 @@ public final class Caller {
      */
     private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
 
-    private static final Duration LAST_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration LAST_TIMEOUT = Timeouts.minutes(1);
 
     private final int number;
     private final List<NodeProcess> nodes;

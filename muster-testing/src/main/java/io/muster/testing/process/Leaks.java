@@ -1,5 +1,6 @@
 package io.muster.testing.process;
 
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +15,7 @@ final class Leaks {
      * How long the leak check waits by default for a node to release its threads and file descriptors. Most servers
      * keep idle threads for a minute, so the wait must be longer than that.
      */
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Timeouts.minutes(2);
 
     /**
      * How many threads or file descriptors a node may gain during a test without being reported as leaking. The JVM

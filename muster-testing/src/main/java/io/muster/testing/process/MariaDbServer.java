@@ -2,6 +2,7 @@ package io.muster.testing.process;
 
 import io.muster.testing.files.Directories;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ import org.opentest4j.TestAbortedException;
  * {@code mariadb-install-db} on the {@code PATH}, and reads no option file.
  */
 public final class MariaDbServer implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
 
     private final Path directory;
     private final FreePort port = FreePort.lease();

@@ -1,5 +1,6 @@
 package io.muster.testing.process;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeClient {
     private static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2))
+            .connectTimeout(Timeouts.seconds(2))
             .build();
 
     private static final String SESSION = "Muster-Session";

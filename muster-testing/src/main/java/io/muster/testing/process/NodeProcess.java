@@ -1,5 +1,6 @@
 package io.muster.testing.process;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,10 +29,10 @@ public final class NodeProcess {
     /** The exit code after SIGKILL: 128 plus the signal number. */
     public static final int KILLED = 137;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(12);
-    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration SYSTEM_TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(12);
+    private static final Duration SHORT_TIMEOUT = Timeouts.seconds(2);
+    private static final Duration SYSTEM_TIMEOUT = Timeouts.seconds(20);
+    private static final Duration STATUS_TIMEOUT = Timeouts.seconds(30);
     private static final int TAIL_BYTES = 64 << 10;
     private static final int LINES_MAX = 5;
 

@@ -2,6 +2,7 @@ package io.muster.testing.process;
 
 import io.muster.testing.files.Directories;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,7 +23,7 @@ import org.opentest4j.TestAbortedException;
  */
 public final class PostgresServer implements AutoCloseable {
     private static final String UNPRIVILEGED = "nobody";
-    private static final long SECONDS_MAX = 120;
+    private static final long SECONDS_MAX = Timeouts.scale(120);
 
     private final Path directory;
     private final FreePort port = FreePort.lease();

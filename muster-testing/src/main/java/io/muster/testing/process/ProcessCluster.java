@@ -2,6 +2,7 @@ package io.muster.testing.process;
 
 import io.muster.testing.proxy.FreePort;
 import io.muster.testing.proxy.Links;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +29,8 @@ import java.util.stream.Collectors;
  * </ul>
  */
 public final class ProcessCluster implements AutoCloseable {
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
-    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Timeouts.minutes(4);
+    private static final Duration LEADER_TIMEOUT = Timeouts.seconds(30);
     private static final int SHOWN_LINES = 25;
     private static final int CLOSED_PORT = 1;
 

@@ -1,5 +1,6 @@
 package io.muster.testing.process;
 
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -8,7 +9,7 @@ import java.util.SequencedMap;
 
 /** Counts the responses that the callers of a run have received. Thread-safe. */
 public final class Progress {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Timeouts.minutes(1);
     private static final int UNEXPECTED_KEPT = 20;
 
     private final Map<Verdict, Long> outcomes = new EnumMap<>(Verdict.class);

@@ -1,6 +1,7 @@
 package io.muster.testing.process;
 
 import io.muster.testing.TestCommand;
+import io.muster.testing.scale.Timeouts;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import java.util.stream.Collectors;
  */
 public final class Run implements AutoCloseable {
     private static final int WRITES_BETWEEN_FAULTS = 50;
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration JOIN_TIMEOUT = Timeouts.seconds(90);
     /** Matches signs of programming errors in the output of a node. */
     private static final Pattern ERRORS = Pattern.compile("AssertionError|InvariantViolation|OutOfMemoryError"
             + "|StackOverflowError|NullPointerException|ClassCastException|OutOfBoundsException|MUSTER-9\\d\\d\\d");

@@ -1,6 +1,7 @@
 package io.muster.testing.process;
 
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,7 @@ import org.opentest4j.TestAbortedException;
 
 /** Temporal's development server, in memory and on loopback. It uses {@code temporal} on the {@code PATH}. */
 public final class TemporalServer implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
 
     private final FreePort port = FreePort.lease();
     private final Path log;

@@ -3,18 +3,17 @@ package io.muster.testing.combined;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.SeedRange;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link CombinedRun} for many seeds. {@code -Dmuster.sim.seed} repeats one, and prints its timeline. */
+/** Runs {@link CombinedRun} for many seeds. A single seed prints its timeline. */
 @Tag("slow")
 class CombinedRunTest {
-    private static final boolean DEEP = Boolean.getBoolean("muster.deep");
-
     /** A run of this many seeds must reach every pair and every situation. */
-    private static final long LONG_RUN = 3_000;
+    private static final int LONG_RUN = 3_000;
 
     private static final List<String> SITUATIONS = List.of(
             "faults after PREPARE",
@@ -49,12 +48,11 @@ class CombinedRunTest {
 
     @Test
     void everyGuaranteeHoldsWhileAllMechanismsOverlap() {
-        Long only = Long.getLong("muster.sim.seed");
-        long first = only != null ? only : Long.getLong("muster.sim.from", 1);
-        long count = only != null ? 1 : Long.getLong("muster.sim.count", DEEP ? LONG_RUN : 20);
+        SeedRange range = SeedRange.of(20, LONG_RUN);
+        long count = range.count();
         CombinedSeeds seeds = new CombinedSeeds();
 
-        seeds.run(first, count);
+        seeds.run(range.first(), count);
 
         seeds.assertPassed();
         assertTrue(seeds.totals.situations().get("acknowledged writes") > 10 * count);

@@ -1,5 +1,6 @@
 package io.muster.testing.combined;
 
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,8 +75,7 @@ final class CombinedSeeds {
         failures.computeIfAbsent(violation.kind(), kind -> new ArrayList<>()).add(seed);
         String line = "seed " + seed + ": " + violation.getMessage().replace('\n', ' ');
         if (firstFailure == null) {
-            String repeat = "mvn test -pl muster-testing -am -Dsurefire.failIfNoSpecifiedTests=false"
-                    + " -Dtest=CombinedRunTest -Dmuster.sim.seed=" + seed;
+            String repeat = SeedRange.command("CombinedRunTest", seed);
             firstFailure = new AssertionError(line + "\nrepeat it with\n" + repeat + "\n" + run.report(), violation);
         }
         if (verbose) {

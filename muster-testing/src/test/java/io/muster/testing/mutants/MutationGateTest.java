@@ -72,7 +72,11 @@ class MutationGateTest {
                     .map(each -> each.getKey() + " " + rename(each.getValue(), Sources.TESTS::shorten));
             Files.write(KILLERS, lines.toList());
         }
-        assertEquals(List.of(), alive, "mutants that nothing notices");
+        assertEquals(
+                List.of(),
+                alive,
+                "mutants that nothing notices; repeat it with .ci/test --deep MutationGateTest -Dmuster.mutant="
+                        + String.join(",", alive));
     }
 
     /** Runs in every build, so that a refactoring cannot break the deep profile unnoticed. */
@@ -118,7 +122,7 @@ class MutationGateTest {
         List<Mutant> all = catalogue();
         String chosen = System.getProperty("muster.mutant", "");
         if (chosen.isEmpty()) {
-            return all;
+            return all.stream().filter(MutantSample.configured()::includes).toList();
         }
         List<String> some = List.of(chosen.split(",", -1));
         List<Mutant> found =

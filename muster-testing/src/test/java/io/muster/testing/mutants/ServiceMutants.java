@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.DynamicTest;
  */
 public final class ServiceMutants implements Callable<List<DynamicTest>> {
     private static final Path CATALOGUE = Path.of("../muster-testing/src/test/resources/service-mutants.txt");
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Timeouts.minutes(2);
 
     private final ClassLoader tests = ServiceMutants.class.getClassLoader();
     private final Set<String> passing = new HashSet<>();
@@ -51,8 +52,9 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
         for (String id : ids) {
             assertTrue(known.contains(id), "muster.mutant names '" + id + "': use the ids in " + CATALOGUE);
         }
+        MutantSample sample = MutantSample.configured();
         return all.stream()
-                .filter(mutant -> ids.contains(mutant.id()))
+                .filter(mutant -> ids.contains(mutant.id()) && sample.includes(mutant))
                 .filter(mutant -> half == (selection.isEmpty() ? halfOf(mutant) : 0))
                 .map(mutant -> DynamicTest.dynamicTest(mutant.id() + " " + mutant.fault(), () -> check(mutant)))
                 .toList();
@@ -77,7 +79,11 @@ public final class ServiceMutants implements Callable<List<DynamicTest>> {
             passing.add(test);
         }
         String failure = run(test, mutated, "with " + mutant.id());
-        assertNotEquals("", failure, mutant.id() + " survives " + test + ": name or write a test that notices it");
+        assertNotEquals(
+                "",
+                failure,
+                mutant.id() + " survives " + test + ": name or write a test that notices it;"
+                        + " repeat it with .ci/test --deep ServiceMutationGateTest -Dmuster.mutant=" + mutant.id());
         System.out.println(mutant.id() + " " + mutant.fault() + " -> " + failure);
     }
 

@@ -9,6 +9,7 @@ import io.muster.testing.linear.Recorder;
 import io.muster.testing.process.TinyService.Fault;
 import io.muster.testing.process.nemesis.FlippedBit;
 import io.muster.testing.process.nemesis.FullDisk;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the checks and output files of a run, with a correct service and with deliberately broken ones. */
 @Tag("deep")
 class RunTest {
-    private static final Run.Load LOAD = new Run.Load(2, Duration.ofMillis(1), Duration.ofSeconds(20), 1);
+    private static final Run.Load LOAD = new Run.Load(2, Duration.ofMillis(1), Timeouts.seconds(20), 1);
     private static final Duration PACE = Duration.ofMillis(10);
     private static final Duration LEAK_TIMEOUT = Duration.ofMillis(200);
 

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ class LinksTest {
     @Test
     void bytesAreCountedOnTheLinkFromTheirSenderWhicheverSideConnected() throws IOException {
         try (ServerSocket two = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            two.setSoTimeout(20_000);
+            two.setSoTimeout((int) Timeouts.scale(20_000));
             LinkedHashMap<String, Integer> ports = new LinkedHashMap<>();
             ports.put("n1", 1);
             ports.put("n2", two.getLocalPort());
@@ -32,7 +32,7 @@ class LinksTest {
                 assertEquals(2, dialler.getInputStream().read());
                 Await.until(
                         "both bytes are counted",
-                        Duration.ofSeconds(20),
+                        Timeouts.seconds(20),
                         () -> links.link("n2", "n1").counts().passed() == 2);
                 assertEquals(1, links.link("n1", "n2").counts().passed());
             }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -213,9 +213,8 @@ class OldKeysScenarioTest {
         assertEquals(KEYS + 1, cluster.verify(List.of("n5")).size());
     }
 
-    static LongStream seeds() {
-        return LongStream.rangeClosed(
-                1, Long.getLong("muster.keys.seeds", Boolean.getBoolean("muster.deep") ? 100 : 3));
+    static long[] seeds() {
+        return SeedRange.of(3, 100).toArray();
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.muster.StateMachine;
 import io.muster.spi.SnapshotIn;
 import io.muster.spi.SnapshotOut;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class PlainMachineReleaseTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     @TempDir
     Path directory;

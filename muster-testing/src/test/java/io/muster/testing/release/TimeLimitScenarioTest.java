@@ -44,6 +44,7 @@ class TimeLimitScenarioTest {
     void replicasBeyondTheLimitFinishAWriteThatALostLeaderHasAnswered() {
         CompletableFuture<Long> call = startSlowWrite(20, 33);
         assertEquals(101, cluster.sim.await(call));
+        assertEquals("n1", cluster.sim.leader(TallyCluster.GROUP));
         cluster.sim.crash("n1");
         assertEquals(102, cluster.sim.await(cluster.add("n2", 1)));
     }
@@ -64,6 +65,7 @@ class TimeLimitScenarioTest {
     void theNextProcessRunsAWriteThatHasTimedOut() {
         CompletableFuture<Long> call = startSlowWrite(20, 50);
         assertEquals(101, cluster.sim.await(call));
+        assertEquals("n1", cluster.sim.leader(TallyCluster.GROUP));
         cluster.sim.crash("n1");
         cluster.run(40);
         assertTrue(cluster.status("n2").reason().contains("restart with the cause removed"));

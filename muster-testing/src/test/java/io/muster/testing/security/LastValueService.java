@@ -3,6 +3,7 @@ package io.muster.testing.security;
 import com.sun.net.httpserver.HttpServer;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -64,7 +65,7 @@ final class LastValueService {
             case "/muster/status" -> node.status().toString();
             case "/write" ->
                 Long.toString(node.group("default")
-                        .call(body, WriteOptions.of(Duration.ofSeconds(9)))
+                        .call(body, WriteOptions.of(Timeouts.seconds(9)))
                         .index());
             case "/last" -> new String(last, StandardCharsets.UTF_8);
             default ->

@@ -3,6 +3,7 @@ package io.muster.testing.security;
 import io.muster.MusterConfig;
 import io.muster.raft.Message;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import io.muster.tls.TransportSecurity;
 import io.muster.transport.DisconnectReason;
 import io.muster.transport.HandshakePolicy;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
 
 /** Asks a node on loopback for its identity, as a joining node does, with any credentials and any node id. */
 final class Probe implements Transport.Receiver {
-    static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Timeouts.seconds(30);
 
     private boolean identified;
 

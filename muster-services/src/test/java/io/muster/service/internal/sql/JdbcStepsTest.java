@@ -13,6 +13,7 @@ import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
 import io.muster.spi.SystemTasks;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.InputStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.Test;
 /** The behaviour of SQL steps that H2 can show. {@link PostgresStepsTest} repeats it, and adds the locks. */
 @Tag("slow")
 class JdbcStepsTest {
-    static final Duration LONG = Duration.ofSeconds(30);
+    static final Duration LONG = Timeouts.seconds(30);
     static final Bytes ONE = Bytes.of(new byte[] {1});
 
     final List<Thread> threads = new CopyOnWriteArrayList<>();

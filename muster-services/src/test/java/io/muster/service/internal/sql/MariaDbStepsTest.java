@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.zaxxer.hikari.HikariDataSource;
 import io.muster.testing.process.Await;
 import io.muster.testing.process.MariaDbServer;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -89,7 +90,7 @@ class MariaDbStepsTest extends JdbcStepsTest {
             return ONE;
         }));
         Thread.startVirtualThread(old);
-        booked.get(30, TimeUnit.SECONDS);
+        booked.get(Timeouts.scale(30), TimeUnit.SECONDS);
         assertEquals(new SqlSteps.Committed(ONE), node(database).run(step(1, "b"), connection -> ONE));
         assertEquals(new SqlSteps.Committed(ONE), node(database).run(step(2, "a"), JdbcStepsTest::book));
         assertEquals(new SqlSteps.Committed(ONE), old.get());
@@ -144,7 +145,7 @@ class MariaDbStepsTest extends JdbcStepsTest {
             assertInstanceOf(
                     TimeoutException.class,
                     assertInstanceOf(SqlSteps.Failed.class, late).cause());
-            Await.until("the statement ends", Duration.ofSeconds(10), () -> rows(WAITING) == 0);
+            Await.until("the statement ends", Timeouts.seconds(10), () -> rows(WAITING) == 0);
             assertEquals(new SqlSteps.Committed(ONE), steps.run(step(2, "b"), statement("select 1")));
         }
     }

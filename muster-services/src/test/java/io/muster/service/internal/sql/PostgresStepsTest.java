@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.process.Await;
 import io.muster.testing.process.PostgresServer;
+import io.muster.testing.scale.Timeouts;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -65,7 +66,7 @@ class PostgresStepsTest extends JdbcStepsTest {
             return ONE;
         }));
         Thread.startVirtualThread(old);
-        booked.get(30, TimeUnit.SECONDS);
+        booked.get(Timeouts.scale(30), TimeUnit.SECONDS);
         assertEquals(new SqlSteps.Committed(ONE), node(database).run(step(2, "a"), JdbcStepsTest::book));
         assertEquals(new SqlSteps.Committed(ONE), old.get());
         assertEquals(1, rows("ledger"));
@@ -129,7 +130,7 @@ class PostgresStepsTest extends JdbcStepsTest {
                 assertInstanceOf(
                         TimeoutException.class,
                         assertInstanceOf(SqlSteps.Failed.class, late.get()).cause());
-                Await.until("the statement ends", Duration.ofSeconds(5), () -> rows(WAITING) == 0);
+                Await.until("the statement ends", Timeouts.seconds(5), () -> rows(WAITING) == 0);
             }
             assertEquals(new SqlSteps.Committed(ONE), steps.run(step(2, "b"), statement("select 1")));
         }

@@ -26,6 +26,7 @@ import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -52,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** SQL steps of a restored cluster, on a database that has the rows of the time after the backup. */
 @Tag("deep")
 class SqlRestoreTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Duration LIMIT = Timeouts.seconds(60);
 
     private final JdbcDataSource database = new JdbcDataSource();
     private final ByteArrayOutputStream backup = new ByteArrayOutputStream();

@@ -19,6 +19,7 @@ import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -237,7 +238,7 @@ class DataRoutesTest {
     }
 
     static long[] seeds() {
-        return ServiceCluster.seeds(3, 30);
+        return SeedRange.of(3, 30).toArray();
     }
 
     @ParameterizedTest

@@ -27,6 +27,7 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.spi.PeerAuthenticator;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the catalog with the manual, the source code and the scrape of two nodes that use every service. */
 class MetricsCatalogRealTimeTest {
-    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final Duration LIMIT = Timeouts.seconds(40);
 
     /** These need a certificate, a moved shard or a faulty application, so only the source code vouches for them. */
     private static final Set<String> NOT_PROVOKED = Set.of(

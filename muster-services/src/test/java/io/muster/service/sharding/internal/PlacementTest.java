@@ -13,7 +13,6 @@ import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.Preset;
 import io.muster.service.Service;
-import io.muster.service.ServiceCluster;
 import io.muster.service.Services;
 import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.DeadLetterException;
@@ -23,6 +22,7 @@ import io.muster.service.sharding.NodeShards;
 import io.muster.service.sharding.PlacementStatus;
 import io.muster.service.sharding.ShardReplicas;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -339,7 +339,7 @@ class PlacementTest {
     @Test
     @Tag("deep")
     void nineNodesHoldAThirdEachThroughJoinsDrainsAndCrashes() {
-        for (long seed : ServiceCluster.seeds(1, Integer.getInteger("muster.placement.seeds", 2))) {
+        for (long seed : SeedRange.of(1, 2).toArray()) {
             try (PlacedCluster cluster = new PlacedCluster(
                     seed,
                     9,

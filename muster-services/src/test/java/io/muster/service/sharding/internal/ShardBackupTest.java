@@ -12,6 +12,7 @@ import io.muster.service.entity.EntityContext;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Coins pass from entity to entity while a backup is taken. The restored node must have each coin once. */
 @Tag("deep")
 class ShardBackupTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Timeouts.seconds(60);
     private static final int PLAYERS = 16;
     private static final int COINS = 64;
 

@@ -25,6 +25,7 @@ import io.muster.service.workflow.WorkflowHandle;
 import io.muster.service.workflow.WorkflowInfo;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowState;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +146,7 @@ class ShardLimitsTest {
     }
 
     static long[] seeds() {
-        return ServiceCluster.seeds(2, 12);
+        return SeedRange.of(2, 12).toArray();
     }
 
     private void deploy(Services services) {

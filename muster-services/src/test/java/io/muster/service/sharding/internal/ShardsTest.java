@@ -10,10 +10,10 @@ import io.muster.MusterConfig;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
 import io.muster.WriteOptions;
-import io.muster.service.ServiceCluster;
 import io.muster.service.internal.Table;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.testing.SimNodes;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -130,14 +130,14 @@ class ShardsTest {
 
     @Test
     void lettersArriveOnceAndInOrderThroughCrashes() {
-        for (long seed : ServiceCluster.seeds(1, 10)) {
+        for (long seed : SeedRange.of(1, 10).toArray()) {
             leaders.clear();
             try (SimNodes sim = start(seed)) {
                 for (long value = 0; value < 12; value++) {
                     call("n1", FIRST, new Command.Forward(SECOND_SHARD, value));
                     if (value % 3 == 0) {
                         String node = sim.leader((value % 2 == 0 ? FIRST : SECOND_SHARD).name());
-                        sim.runFor(Duration.ofNanos(seed * 300_000));
+                        sim.runFor(Duration.ofNanos(seed % 11 * 300_000));
                         sim.crash(node);
                         sim.restart(node);
                         sim.runFor(SECOND.multipliedBy(3));

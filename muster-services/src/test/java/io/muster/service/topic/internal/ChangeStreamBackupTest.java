@@ -14,6 +14,7 @@ import io.muster.service.topic.TopicMessage;
 import io.muster.spi.CommandHandler;
 import io.muster.spi.StateWriter;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Writes resume before the snapshots of a backup are taken, so the relay can overtake the snapshot of its group. */
 @Tag("slow")
 class ChangeStreamBackupTest {
-    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Duration WAIT = Timeouts.seconds(30);
 
     @TempDir
     Path directory;
@@ -54,7 +55,7 @@ class ChangeStreamBackupTest {
         @Override
         public StateWriter freeze() {
             freezing.complete(true);
-            mayFreeze.orTimeout(30, SECONDS).join();
+            mayFreeze.orTimeout(Timeouts.scale(30), SECONDS).join();
             return this::save;
         }
 
@@ -99,10 +100,10 @@ class ChangeStreamBackupTest {
             write(services, 1);
             var written =
                     CompletableFuture.supplyAsync(() -> services.backup(backup, WAIT), Thread::startVirtualThread);
-            freezing.get(30, SECONDS);
+            freezing.get(Timeouts.scale(30), SECONDS);
             relayAll(services, source);
             mayFreeze.complete(true);
-            written.get(30, SECONDS);
+            written.get(Timeouts.scale(30), SECONDS);
             Await.until(
                     "the event is released", WAIT, () -> source.outbox().copy().isEmpty());
         }

@@ -15,6 +15,7 @@ import io.muster.service.topic.Retention;
 import io.muster.service.topic.Subscription;
 import io.muster.service.topic.TopicMessage;
 import io.muster.service.topic.Topics;
+import io.muster.testing.scale.SeedRange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,7 @@ class DurableTopicTest {
 
     @Test
     void underFaultsEachStoredMessageIsDeliveredAndNoneIsSkipped() {
-        for (long seed : ServiceCluster.seeds(1, 20)) {
+        for (long seed : SeedRange.of(1, 20).toArray()) {
             seen.clear();
             try (ServiceCluster cluster = cluster(seed, services -> {
                 var unused = topic(services).consume("audit", seen::add);

@@ -14,6 +14,7 @@ import io.muster.service.Services;
 import io.muster.service.topic.TopicMessage;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** A restarted replica refuses reads while a switch may drop its writes. Their events must wait as well. */
 class EventRelayTest {
-    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Duration WAIT = Timeouts.seconds(30);
 
     private final AtomicBoolean readable = new AtomicBoolean();
     private final AtomicInteger refusals = new AtomicInteger();

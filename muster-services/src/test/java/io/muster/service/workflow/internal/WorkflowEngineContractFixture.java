@@ -17,6 +17,7 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowRegistry;
 import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -29,7 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The scripted workflow and the activities of the contract tests. A subclass provides the engine. */
 public abstract class WorkflowEngineContractFixture {
-    protected static final Duration LIMIT = Duration.ofSeconds(60);
+    protected static final Duration LIMIT = Timeouts.seconds(60);
     protected static final Duration SECOND = Duration.ofSeconds(1);
 
     /** The effects of all activities, in order. */

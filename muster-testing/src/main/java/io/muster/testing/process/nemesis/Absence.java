@@ -5,6 +5,7 @@ import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
  * @param writes number of writes to acknowledge while the node is down; more than the snapshot interval
  */
 public record Absence(String node, int writes) implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final String SNAPSHOT = "fetched a snapshot of group ";
     private static final Pattern FETCHED = Pattern.compile(SNAPSHOT + "\\S+ at .*?index=(\\d+)");
     /**

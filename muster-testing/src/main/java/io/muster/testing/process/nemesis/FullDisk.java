@@ -5,6 +5,7 @@ import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -23,7 +24,7 @@ import java.util.Optional;
  *     user cannot mount
  */
 public record FullDisk(List<SmallDisk> disks) implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Timeouts.minutes(1);
     private static final int CHUNK = 64 << 10;
 
     /** Makes an immutable copy of {@code disks}. */

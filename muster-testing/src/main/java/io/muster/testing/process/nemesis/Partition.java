@@ -7,6 +7,7 @@ import io.muster.testing.process.ProcessCluster;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 import io.muster.testing.proxy.Link;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.List;
  * @param form the shape of the partition
  */
 public record Partition(Form form) implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
 
     /** The kinds of network partition that this fault can create. */
     public enum Form {

@@ -5,6 +5,7 @@ import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 import io.muster.testing.proxy.Link;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,7 +16,7 @@ import java.util.List;
  * @param times number of breaks
  */
 public record ResetStorm(int times) implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final int CUT_WITHIN = 200;
 
     @Override

@@ -5,6 +5,7 @@ import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
 import io.muster.testing.process.Verdict;
+import io.muster.testing.scale.Timeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.List;
  * the stopped nodes.
  */
 public record RollingRestart() implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final String HANDED_OVER = "LeadershipTransferred[";
 
     @Override

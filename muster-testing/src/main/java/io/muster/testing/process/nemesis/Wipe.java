@@ -6,6 +6,7 @@ import io.muster.testing.process.Nemesis;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.Scene;
 import io.muster.testing.process.Strike;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,7 +20,10 @@ import java.util.Map;
  * @param node id of the node
  */
 public record Wipe(String node) implements Nemesis {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Timeouts.minutes(1);
+
+    /** The readmission follows the start of a JVM, and gets the time of any other start. */
+    private static final Duration START_TIMEOUT = Timeouts.minutes(4);
 
     @Override
     public String kind() {
@@ -37,8 +41,8 @@ public record Wipe(String node) implements Nemesis {
         Map<NodeProcess, Long> since = new HashMap<>();
         scene.cluster().others(victim).forEach(other -> since.put(other, other.printedBytes()));
         victim.start();
-        awaitRole(since, "LEARNER");
-        awaitRole(since, "VOTER");
+        awaitRole(since, "LEARNER", START_TIMEOUT);
+        awaitRole(since, "VOTER", TIMEOUT);
         scene.cluster().awaitReady(victim);
         long millis = (System.nanoTime() - begun) / 1_000_000;
         return new Strike.Happened(
@@ -49,9 +53,9 @@ public record Wipe(String node) implements Nemesis {
      * Waits until a node logs that the wiped node has the given role. Only output after the offsets in {@code since}
      * counts, because an earlier wipe may have logged the same line.
      */
-    private void awaitRole(Map<NodeProcess, Long> since, String role) {
+    private void awaitRole(Map<NodeProcess, Long> since, String role, Duration timeout) {
         String told = "node=" + node + ", role=" + role + "]";
-        Await.until("a node logs: " + told, TIMEOUT, () -> since.entrySet().stream()
+        Await.until("a node logs: " + told, timeout, () -> since.entrySet().stream()
                 .anyMatch(other ->
                         other.getKey().firstLine(told, other.getValue()).isPresent()));
     }

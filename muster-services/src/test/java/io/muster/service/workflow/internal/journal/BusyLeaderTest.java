@@ -13,6 +13,7 @@ import io.muster.service.workflow.ActivityOptions;
 import io.muster.service.workflow.WorkflowCode;
 import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowOptions;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** On real threads the leader's replica can be locked for longer than a read waits. */
 @Tag("deep")
 class BusyLeaderTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.seconds(30);
     private static final Executor THREADS = Thread::startVirtualThread;
 
     interface Oracle {

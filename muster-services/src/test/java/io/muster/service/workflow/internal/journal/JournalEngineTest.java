@@ -20,6 +20,7 @@ import io.muster.service.workflow.WorkflowState;
 import io.muster.service.workflow.Workflows;
 import io.muster.service.workflow.internal.WorkflowEngineContract;
 import io.muster.spi.CommandHandler;
+import io.muster.testing.scale.SeedRange;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -210,7 +211,7 @@ class JournalEngineTest extends WorkflowEngineContract {
     void aCrashAndACancellationAtAnyMomentLeaveNoEffectWithoutItsUndoing() throws Exception {
         scripts.put("child", (wf, work) -> "child");
         Set<WorkflowState> ends = new TreeSet<>();
-        for (long each : ServiceCluster.seeds(6, 120)) {
+        for (long each : SeedRange.of(6, 120).toArray()) {
             seed = each;
             SplittableRandom random = new SplittableRandom(each);
             effects.clear();

@@ -13,6 +13,7 @@ import io.muster.service.workflow.WorkflowOptions;
 import io.muster.service.workflow.WorkflowQuery;
 import io.muster.service.workflow.Workflows;
 import io.muster.testing.process.Await;
+import io.muster.testing.scale.Timeouts;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SleepersTest {
     private static final int COUNT = 100_000;
     private static final int CALLERS = 200;
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Timeouts.minutes(3);
 
     record Sleeper(LongAdder threads) implements WorkflowCode<Integer, Void> {
         @Override
