@@ -12,7 +12,7 @@
   </parent>
 
   <!--
-    No module depends on this one, so Maven runs it beside the compilers. The file is in the root directory because
+    No module depends on this one, so .ci/lint runs it beside the compilers. The file is in the root directory because
     the formatter reads only below its POM.
   -->
   <artifactId>muster-lint</artifactId>

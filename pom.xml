@@ -50,8 +50,8 @@
     <test.jvm.args>-Xmx1g ${test.gc} ${test.jit} -Djava.awt.headless=true</test.jvm.args>
     <!-- The profile coverage sets it. -->
     <coverage.agent/>
-    <!-- Number of test JVMs; two where tests mostly wait or use a single core. -->
-    <test.jvms>1</test.jvms>
+    <!-- The most test JVMs that run at once. Set it to 1 on a single core, and do not combine it with -T. -->
+    <test.jvms>2</test.jvms>
     <!-- The profile ci adds the slow tests. The profile deep adds both kinds, and runs seed loops at full length. -->
     <test.excluded.tags>slow,deep</test.excluded.tags>
     <muster.deep>false</muster.deep>
@@ -277,9 +277,8 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <forkCount>${test.jvms}</forkCount>
-            <!-- Each test JVM derives its port range from its number. -->
             <!-- MessagePack, Protobuf and Eclipse Serializer use Unsafe, about which JDK 24 and newer would warn. -->
-            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow -Dmuster.test.jvm=${surefire.forkNumber}</argLine>
+            <argLine>@{coverage.agent} ${test.jvm.args} -Dsun.misc.unsafe.memory.access=allow</argLine>
             <trimStackTrace>false</trimStackTrace>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <redirectTestOutputToFile>${test.output.to.file}</redirectTestOutputToFile>
@@ -637,10 +636,8 @@
     <profile>
       <id>deep</id>
       <properties>
-        <!-- A JVM and a time limit in seconds for each class, so that a leak or a hang affects no other class. -->
+        <!-- A JVM for each class, so that a leak or a hang affects no other class. -->
         <reuseForks>false</reuseForks>
-        <surefire.timeout>1200</surefire.timeout>
-        <failsafe.timeout>1800</failsafe.timeout>
         <test.excluded.tags/>
         <test.gc/>
         <test.jit/>

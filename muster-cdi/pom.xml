@@ -273,20 +273,4 @@
       </exclusions>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <!-- The slower tests often wait, so they use more JVMs. In the fast tests, each JVM would only repeat the warm-up. -->
-    <profile>
-      <id>ci</id>
-      <properties>
-        <test.jvms>3</test.jvms>
-      </properties>
-    </profile>
-    <profile>
-      <id>deep</id>
-      <properties>
-        <test.jvms>3</test.jvms>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -22,8 +22,6 @@
     <javac.lint>all,-processing,-path,-classfile</javac.lint>
     <!-- With -Dtemporal.scope=runtime the jar can run its orders on Temporal. -->
     <temporal.scope>test</temporal.scope>
-    <!-- The fast tier has no integration test, about which Failsafe warns if it has several JVMs. -->
-    <integration.jvms>1</integration.jvms>
   </properties>
 
   <dependencyManagement>
@@ -163,9 +161,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>${integration.jvms}</forkCount>
-          <!-- A fixed order, so that similar tests share the processors in every run. -->
-          <runOrder>alphabetical</runOrder>
           <!-- Without the optimizing compiler, the test JVM leaves more CPU time to the nodes. -->
           <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
         </configuration>
@@ -200,19 +195,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>ci</id>
-      <properties>
-        <integration.jvms>2</integration.jvms>
-      </properties>
-    </profile>
-    <profile>
-      <id>deep</id>
-      <properties>
-        <integration.jvms>2</integration.jvms>
-      </properties>
-    </profile>
-  </profiles>
 </project>

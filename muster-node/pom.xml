@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.muster</module.name>
-    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencies>
@@ -66,19 +65,6 @@
   </build>
 
   <profiles>
-    <!-- The slower tests often wait, so they use more JVMs. In the fast tests, each JVM would only repeat the warm-up. -->
-    <profile>
-      <id>ci</id>
-      <properties>
-        <test.jvms>4</test.jvms>
-      </properties>
-    </profile>
-    <profile>
-      <id>deep</id>
-      <properties>
-        <test.jvms>4</test.jvms>
-      </properties>
-    </profile>
     <!-- Runs the fuzzer; see contributing.md. The default build only replays its corpus. -->
     <profile>
       <id>fuzz</id>

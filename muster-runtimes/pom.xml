@@ -26,6 +26,8 @@
   </modules>
 
   <properties>
+    <!-- These tests start a server on a fixed port. -->
+    <test.jvms>1</test.jvms>
     <module.name>io.muster.runtimes</module.name>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.muster.service</module.name>
-    <test.jvms>2</test.jvms>
     <agroal.version>3.2.1</agroal.version>
     <hikari.version>7.1.0</hikari.version>
     <mariadb.version>4.0.0</mariadb.version>
@@ -116,13 +115,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>deep</id>
-      <properties>
-        <!-- The mixed run takes about 19 minutes on two shared cores. -->
-        <surefire.timeout>2700</surefire.timeout>
-      </properties>
-    </profile>
-  </profiles>
 </project>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.muster.testing</module.name>
-    <test.jvms>2</test.jvms>
     <!-- Simulations allocate mostly short-lived objects, for which the serial collector is cheapest. -->
     <test.jvm.args>-Xms1g -Xmx3g -Xmn600m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${test.jit} -XX:MaxInlineLevel=5 -XX:FreqInlineSize=100 -Djava.awt.headless=true</test.jvm.args>
     <!-- The MicroProfile APIs carry OSGi annotations whose classes are not needed at compile time. -->
@@ -69,13 +68,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-  <profiles>
-    <profile>
-      <id>deep</id>
-      <properties>
-        <!-- The combined run needs all its seeds in one JVM, because it counts which mechanisms have met. -->
-        <surefire.timeout>2700</surefire.timeout>
-      </properties>
-    </profile>
-  </profiles>
 </project>

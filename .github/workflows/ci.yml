@@ -32,9 +32,7 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: reports
-          path: |
-            muster-*/target/*-reports
-            target/deep
+          path: muster-*/target/*-reports
 
   # The README's test command, and a local cluster of the example.
   development:
