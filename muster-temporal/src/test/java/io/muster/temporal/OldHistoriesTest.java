@@ -111,6 +111,16 @@ class OldHistoriesTest {
                     674c547d/failure         | [undo second #1, undo first #1]
                     674c547d/continue-before | []
                     674c547d/continue        | [note 7]
+                    d479194e/retry           | [flaky #2]
+                    d479194e/timers          | [no signal]
+                    d479194e/signals         | [go7]
+                    d479194e/children        | [child #1]
+                    d479194e/children-child  | [child #1]
+                    d479194e/any             | [quick #1]
+                    d479194e/cancel          | [undo second #1, undo first #1]
+                    d479194e/failure         | [undo second #1, undo first #1]
+                    d479194e/continue-before | []
+                    d479194e/continue        | [note 7]
                     """)
     void aRecordedHistoryReplays(String name, String seen) throws Exception {
         // The SDK's own reader needs a further library.

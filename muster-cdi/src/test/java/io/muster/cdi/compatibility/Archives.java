@@ -2,9 +2,11 @@ package io.muster.cdi.compatibility;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Properties;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -22,6 +24,14 @@ final class Archives {
                 Files.write(file, zip.readAllBytes());
             }
         }
+    }
+
+    /** Packs a directory with the values that differ between recordings. */
+    static void pack(Path root, Properties facts, Path archive) throws IOException {
+        try (OutputStream out = Files.newOutputStream(root.resolve(ServicesRecorder.FACTS))) {
+            facts.store(out, null);
+        }
+        pack(root, archive);
     }
 
     /** Fails if the archive exists, because the data of a release must never be rewritten. */

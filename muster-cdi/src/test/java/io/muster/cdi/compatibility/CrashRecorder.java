@@ -24,10 +24,8 @@ public final class CrashRecorder {
     /** Writes the archive into the directory that the argument names. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path root = Files.createTempDirectory("muster-recording");
-        String classes = root.resolve("classes").toString();
-        String main = SOURCES + "/killed/Main.java";
-        String[] options = {"--release", "21", "-g", "-proc:none", "-sourcepath", SOURCES, "-d", classes, main};
-        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+        Path classes = root.resolve("classes");
+        compile("killed/Main.java", classes);
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
         Process process = new ProcessBuilder(java, "-cp", classPath, "killed.Main", root.toString())
@@ -41,5 +39,14 @@ public final class CrashRecorder {
             process.destroyForcibly();
         }
         Archives.pack(root, Path.of(arguments[0], "killed.zip"));
+    }
+
+    /** Compiles a source file of a program, and those that it uses. */
+    static void compile(String source, Path classes) {
+        String file = SOURCES + "/" + source;
+        String[] options = {
+            "--release", "21", "-g", "-proc:none", "-sourcepath", SOURCES, "-d", classes.toString(), file
+        };
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
     }
 }

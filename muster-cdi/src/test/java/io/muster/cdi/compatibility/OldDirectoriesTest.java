@@ -22,7 +22,7 @@ class OldDirectoriesTest {
     Path root;
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1.zip", "775dac3b/beans.zip", "6b11f25f/beans.zip"})
+    @ValueSource(strings = {"format-1.zip", "775dac3b/beans.zip", "6b11f25f/beans.zip", "d479194e/beans.zip"})
     void snapshotsAndLogOpenWhole(String archive) throws IOException {
         Archives.unpack(archive, root);
         try (Container container = ReleasedData.beans(root)) {

@@ -66,7 +66,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
     void thePromisesKeepAReplayFromRunningTheVoidedWrite(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -79,7 +79,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
     void theLogAloneKeepsTheWriteVoid(String commit) throws IOException {
         unpack(commit + "/journal-log.zip");
         for (String node : NODES) {
@@ -94,7 +94,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
     void theActiveReleaseContinuesFromItsSnapshots(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 3)) {
@@ -108,7 +108,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f"})
+    @ValueSource(strings = {"4539715e", "775dac3b", "6b11f25f", "d479194e"})
     void anotherReleaseTakesOverAfterAnOrderlyStop(String commit) throws IOException {
         unpack(commit + "/journal-stopped.zip");
         List<Path> records = stopRecords();
@@ -127,7 +127,16 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"4539715e, v2", "4539715e, v3", "775dac3b, v2", "775dac3b, v3", "6b11f25f, v2", "6b11f25f, v3"})
+    @CsvSource({
+        "4539715e, v2",
+        "4539715e, v3",
+        "775dac3b, v2",
+        "775dac3b, v3",
+        "6b11f25f, v2",
+        "6b11f25f, v3",
+        "d479194e, v2",
+        "d479194e, v3"
+    })
     void aBackupIsRestoredForItsReleaseAndForAnother(String commit, String version) throws IOException {
         unpack(commit + "/journal-backup.zip");
         try (ReleasedJournal cluster = new ReleasedJournal(root, 1)) {
@@ -145,7 +154,9 @@ class OldReleasesTest {
                 "775dac3b/diary-stopped.zip",
                 "775dac3b/diary-backup.zip",
                 "6b11f25f/diary-stopped.zip",
-                "6b11f25f/diary-backup.zip"
+                "6b11f25f/diary-backup.zip",
+                "d479194e/diary-stopped.zip",
+                "d479194e/diary-backup.zip"
             })
     void aNewBuildOfABeanTakesOverWithoutRepeatingItsMigration(String archive) throws IOException {
         unpack(archive);
@@ -166,7 +177,7 @@ class OldReleasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"775dac3b", "6b11f25f"})
+    @ValueSource(strings = {"775dac3b", "6b11f25f", "d479194e"})
     void aPreparedSwitchEndsWithThePrecopyAndTheChangesInItsLog(String commit) throws IOException {
         unpack(commit + "/prices-prepared.zip");
         AtomicInteger patches = new AtomicInteger();

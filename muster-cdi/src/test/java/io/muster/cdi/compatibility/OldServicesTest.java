@@ -94,7 +94,10 @@ class OldServicesTest {
         "775dac3b/compressed.zip, true",
         "6b11f25f/log.zip, false",
         "6b11f25f/snapshots.zip, true",
-        "6b11f25f/compressed.zip, true"
+        "6b11f25f/compressed.zip, true",
+        "d479194e/log.zip, false",
+        "d479194e/snapshots.zip, true",
+        "d479194e/compressed.zip, true"
     })
     void aClusterFinishesTheWorkInItsDirectories(String archive, boolean snapshots) throws Exception {
         unpack(archive);
@@ -122,7 +125,9 @@ class OldServicesTest {
         "775dac3b/backup.zip",
         "775dac3b/encrypted-backup.zip",
         "6b11f25f/backup.zip",
-        "6b11f25f/encrypted-backup.zip"
+        "6b11f25f/encrypted-backup.zip",
+        "d479194e/backup.zip",
+        "d479194e/encrypted-backup.zip"
     })
     void aRestoredNodeFinishesTheWorkInItsBackup(String archive) throws Exception {
         unpack(archive);
@@ -144,7 +149,8 @@ class OldServicesTest {
         "674c547d/backup.zip",
         "4539715e/backup.zip",
         "775dac3b/backup.zip",
-        "6b11f25f/backup.zip"
+        "6b11f25f/backup.zip",
+        "d479194e/backup.zip"
     })
     void theTestKitLoadsEveryServiceOfABackup(String archive) throws IOException {
         unpack(archive);
@@ -168,7 +174,9 @@ class OldServicesTest {
         "775dac3b/log.zip",
         "775dac3b/snapshots.zip",
         "6b11f25f/log.zip",
-        "6b11f25f/snapshots.zip"
+        "6b11f25f/snapshots.zip",
+        "d479194e/log.zip",
+        "d479194e/snapshots.zip"
     })
     void aChangeStreamDeliversEachWaitingEventOnce(String archive) throws IOException {
         unpack(archive);
@@ -192,7 +200,9 @@ class OldServicesTest {
         "775dac3b/log.zip",
         "775dac3b/snapshots.zip",
         "6b11f25f/log.zip",
-        "6b11f25f/snapshots.zip"
+        "6b11f25f/snapshots.zip",
+        "d479194e/log.zip",
+        "d479194e/snapshots.zip"
     })
     void aFullShardKeepsTheSameResultsAndReceipts(String archive) throws IOException {
         unpack(archive);
@@ -204,7 +214,14 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip", "6b11f25f/log.zip", "6b11f25f/snapshots.zip"})
+    @CsvSource({
+        "775dac3b/log.zip",
+        "775dac3b/snapshots.zip",
+        "6b11f25f/log.zip",
+        "6b11f25f/snapshots.zip",
+        "d479194e/log.zip",
+        "d479194e/snapshots.zip"
+    })
     void anOldFailureCanBeRepairedAndADroppedOneStaysListed(String archive) throws Exception {
         unpack(archive);
         try (ReleasedLevel5 shard = new ReleasedLevel5(root, false)) {
@@ -213,7 +230,14 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"775dac3b/log.zip", "775dac3b/snapshots.zip", "6b11f25f/log.zip", "6b11f25f/snapshots.zip"})
+    @CsvSource({
+        "775dac3b/log.zip",
+        "775dac3b/snapshots.zip",
+        "6b11f25f/log.zip",
+        "6b11f25f/snapshots.zip",
+        "d479194e/log.zip",
+        "d479194e/snapshots.zip"
+    })
     void anOldFailureKeepsItsTimeAndItsRetention(String archive) throws Exception {
         unpack(archive);
         try (ReleasedLevel5 shard = new ReleasedLevel5(root, false)) {
@@ -222,11 +246,42 @@ class OldServicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"6b11f25f/log.zip", "6b11f25f/snapshots.zip"})
+    @CsvSource({"6b11f25f/log.zip", "6b11f25f/snapshots.zip", "d479194e/log.zip", "d479194e/snapshots.zip"})
     void aFollowUpRunsAndARejectionExpires(String archive) throws IOException {
         unpack(archive);
         try (ReleasedLevel6 shard = new ReleasedLevel6(root, false)) {
             shard.finish();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"d479194e/club-log.zip", "d479194e/club-snapshots.zip"})
+    void workFromWritesHappensOnceAndKeepsItsRandomValues(String archive) throws Exception {
+        unpack(archive);
+        try (ReleasedClub club = new ReleasedClub(root)) {
+            club.finishWork(facts);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource("d479194e/club-snapshots.zip")
+    void aRetainedHistoryIsListedAndRewound(String archive) throws Exception {
+        unpack(archive);
+        try (ReleasedClub club = new ReleasedClub(root)) {
+            club.checkHistory(facts);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "d479194e/budget-log.zip, 1GiB",
+        "d479194e/budget-log.zip, 16MiB",
+        "d479194e/budget-snapshots.zip, 16MiB"
+    })
+    void aFullBudgetKeepsTheSameDataInTheSameHeapAndInALargerOne(String archive, String heap) throws IOException {
+        unpack(archive);
+        try (ReleasedBudget budget = new ReleasedBudget(root, heap)) {
+            assertEquals(facts, budget.contents());
         }
     }
 

@@ -23,30 +23,43 @@ final class ReleasedCluster implements AutoCloseable {
     /** One more than the replicas of a shard, so that each node lacks a shard. */
     static final int NODES = 4;
 
+    private final Path root;
+    private final StringJoiner peers = new StringJoiner(",");
     private final List<FreePort> ports;
     private final List<Services> nodes = new ArrayList<>();
 
     ReleasedCluster(Path root, int size, Map<String, String> properties) {
+        this.root = root;
         ports = Stream.generate(FreePort::lease).limit(size).toList();
-        StringJoiner peers = new StringJoiner(",");
         for (int i = 0; i < size; i++) {
             peers.add("n" + (i + 1) + "=127.0.0.1:" + ports.get(i).number());
         }
         try {
             for (int i = 0; i < size; i++) {
-                String id = "n" + (i + 1);
-                MusterNode.Builder node = configured()
-                        .nodeId(id)
-                        .port(ports.get(i).number())
-                        .peers(peers.toString())
-                        .dataDirectory(root.resolve(id));
-                properties.forEach(node::property);
-                nodes.add(Services.start(node, Service.values()));
+                nodes.add(start(i, properties));
             }
         } catch (RuntimeException e) {
             close();
             throw e;
         }
+    }
+
+    private Services start(int index, Map<String, String> properties) {
+        String id = "n" + (index + 1);
+        MusterNode.Builder node = configured()
+                .nodeId(id)
+                .port(ports.get(index).number())
+                .peers(peers.toString())
+                .dataDirectory(root.resolve(id));
+        properties.forEach(node::property);
+        return Services.start(node, Service.values());
+    }
+
+    /** Restarts the node at an index of {@link #nodes} with other properties, and returns it. */
+    Services restart(int index, Map<String, String> properties) {
+        nodes.get(index).close();
+        nodes.set(index, start(index, properties));
+        return nodes.get(index);
     }
 
     private static MusterNode.Builder configured() {

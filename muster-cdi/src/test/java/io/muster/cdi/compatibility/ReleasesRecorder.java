@@ -3,7 +3,6 @@ package io.muster.cdi.compatibility;
 import static io.muster.MusterNode.DEFAULT_GROUP;
 import static io.muster.cdi.compatibility.ReleasedCluster.TIMEOUT;
 import static io.muster.cdi.compatibility.ReleasedJournal.BAD;
-import static io.muster.cdi.compatibility.ServicesRecorder.FACTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -160,9 +159,6 @@ public final class ReleasesRecorder {
     }
 
     private void pack(Path root, String name) throws IOException {
-        try (OutputStream out = Files.newOutputStream(root.resolve(FACTS))) {
-            facts.store(out, null);
-        }
-        Archives.pack(root, archives.resolve(name + ".zip"));
+        Archives.pack(root, facts, archives.resolve(name + ".zip"));
     }
 }

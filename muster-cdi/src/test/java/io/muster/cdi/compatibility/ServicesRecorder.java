@@ -105,6 +105,8 @@ public final class ServicesRecorder {
         for (String form : List.of("log", "snapshots", "backup", "compressed", "encrypted-backup")) {
             Archives.pack(work.resolve(form), Path.of(arguments[0], form + ".zip"));
         }
+        ReleasedClub.record(work.resolve("club"), Path.of(arguments[0]));
+        ReleasedBudget.record(work.resolve("budget"), Path.of(arguments[0]));
     }
 
     private static void recordAndHalt(Path work, String form) throws Exception {
@@ -180,7 +182,7 @@ public final class ServicesRecorder {
         recordWorkflows(node.workflows());
         level3.record(cluster);
         level4.record(node, facts);
-        facts.put("level", "6");
+        facts.put("level", "7");
         await("three calls block", () -> code.keys.size() == 3);
         facts.putAll(code.keys);
         facts.put("placement", cluster.placement());
@@ -296,6 +298,15 @@ public final class ServicesRecorder {
                 node.administration().snapshot(group, TIMEOUT);
             }
         }
+    }
+
+    static void awaitCompaction(MusterNode node) {
+        await("the logs begin after their snapshots", () -> node.groups().stream()
+                .allMatch(group -> firstIndex(node, group) > node.status(group).snapshotIndex()));
+    }
+
+    static long firstIndex(MusterNode node, String group) {
+        return node.administration().log(group, 0, 1, TIMEOUT).firstIndex();
     }
 
     private void saveFacts(Path root) throws IOException {
