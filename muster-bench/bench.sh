@@ -11,6 +11,7 @@
 #   bench.sh tail [OPTIONS]      the causes of the slowest requests, for one system, load and rate
 #   bench.sh chart CSV SVG       draws the median p99 over the rate
 #   bench.sh jmh [JMH options]   codec and routing
+#   bench.sh allocation          bytes allocated for a bean's write
 #   bench.sh size [rounds [secs]] write throughput with one and ten million entries of state
 #   bench.sh pause [rounds [entries [bytes]]] longest calls during snapshots of mutable and of immutable values
 #   bench.sh switch [KIND=RECORDS ...] longest write, pause and heap while a changed write is rolled out and back
@@ -70,6 +71,7 @@ case "${1:-peers}" in
     rate | climb | confirm | loop | sustain | report | script) program=compare.RateComparison; set -- "$1" "$@" ;;
     tail) program=compare.TailProfile ;;
     chart) program=compare.LatencyChart ;;
+    allocation) program=AllocationBenchmark; flags="-Xmx256m -XX:+UseSerialGC" ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
     pause) program=PauseBenchmark; flags=-Xmx64m ;;
     switch) program=SwitchBenchmark; flags=-Xmx64m ;;

@@ -133,11 +133,11 @@ final class CallCostTest {
                 .sum();
     }
 
-    /** Returns by how much a call raises each counter in the best of three rounds, because other work only adds. */
-    private static double[] cost(Runnable calls, LongSupplier... counters) {
+    /** Returns by how much a call raises each counter in the best of some rounds, because other work only adds. */
+    private static double[] cost(int rounds, Runnable calls, LongSupplier... counters) {
         double[] least = new double[counters.length];
         Arrays.fill(least, Double.MAX_VALUE);
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < rounds; round++) {
             long[] before =
                     Stream.of(counters).mapToLong(LongSupplier::getAsLong).toArray();
             calls.run();
@@ -147,7 +147,6 @@ final class CallCostTest {
     }
 
     private static void assertAtMost(double[] cost, double... bounds) {
-
         assertTrue(
                 IntStream.range(0, bounds.length).allMatch(i -> cost[i] <= bounds[i]),
                 Arrays.toString(cost) + " exceeds " + Arrays.toString(bounds));
@@ -165,10 +164,10 @@ final class CallCostTest {
             for (String node : sim.nodes()) {
                 Client client = sim.bean(node, Client.class);
                 // An entry takes four frames. Forwarding takes two more, and so does announcing a commit.
-                assertAtMost(cost(client::writes, counters), 1.1, 7);
+                assertAtMost(cost(3, client::writes, counters), 1.1, 7);
                 // A caller on a follower that waited for the leader's next tick would take 10 ms.
-                assertAtMost(cost(client::calls, counters), 2.1, 13.5, 6);
-                assertAtMost(cost(client::steps, counters), 1.1, 5.5);
+                assertAtMost(cost(3, client::calls, counters), 2.1, 13.5, 6);
+                assertAtMost(cost(3, client::steps, counters), 1.1, 5.5);
             }
         }
     }
@@ -179,10 +178,11 @@ final class CallCostTest {
         try (Container container = Container.with(ONE_SHARD, BEANS)) {
             Client client = container.get(Client.class);
             // Both include the fixed costs of a turn of each thread, because there is only one caller.
+            // The bounds hold without the optimizing compiler, whose savings differ between starts.
             LongSupplier[] counters = {CallCostTest::threadsCreated, threads::getTotalThreadAllocatedBytes};
-            assertAtMost(cost(client::writes, counters), 0.5, 20_000);
-            assertAtMost(cost(client::calls, counters), 2.5, 40_000);
-            assertAtMost(cost(client::steps, counters), 1.8, 70_000);
+            assertAtMost(cost(10, client::writes, counters), 0.5, 8_000);
+            assertAtMost(cost(10, client::calls, counters), 2.5, 35_000);
+            assertAtMost(cost(10, client::steps, counters), 1.8, 35_000);
         }
     }
 }
