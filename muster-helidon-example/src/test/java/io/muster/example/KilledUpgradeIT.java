@@ -23,12 +23,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Kills three processes of a released example under load, and starts this build's example on their data. */
+/** Kills three processes of a released example under load, and starts the same example with this build's Muster. */
 @Tag("deep")
 class KilledUpgradeIT {
-    private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
+    private static final String EXAMPLE = "muster-helidon-example";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String TEXT = "text/plain";
     private static final String JSON = "application/json";
@@ -64,9 +64,17 @@ class KilledUpgradeIT {
         }
     }
 
+    static List<String> releases() {
+        return Releases.newest(2);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"775dac3b", "6b11f25f"})
+    @MethodSource("releases")
     void theNewExampleServesEveryAcknowledgedWrite(String release) throws Exception {
+        Path sources = directory.resolve("sources");
+        GitHistory.extract(release, EXAMPLE, sources);
+        Path upgraded =
+                ReleasedProgram.compile(sources.resolve(EXAMPLE)).jarWithLibraries(EXAMPLE, "io.muster.example.Main");
         List<String> command = ProcessCluster.javaJar(
                 install(ReleasedExample.jar(release)), "-XX:TieredStopAtLevel=1", "-Dmuster.shards=4");
         try (ProcessCluster cluster = ProcessCluster.startWithoutProxies(3, directory, command)) {
@@ -76,7 +84,7 @@ class KilledUpgradeIT {
                 requireOk(client.post("/bank/accounts/rich", JSON, "{\"balance\":1000000}", ""));
                 requireOk(client.post("/bank/accounts/poor", JSON, "{\"balance\":0}", ""));
                 killUnderLoad(cluster);
-                install(CURRENT);
+                install(upgraded);
                 cluster.nodes().forEach(NodeProcess::start);
                 cluster.awaitReady();
                 // The kill has left one write of each caller without an answer.

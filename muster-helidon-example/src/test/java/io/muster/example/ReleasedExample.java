@@ -3,12 +3,17 @@ package io.muster.example;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the example of a released commit from the git history, once, in a directory under {@code target}. */
+/**
+ * Builds the example of a released commit from the git history, once. The builds stay in {@code target/releases}, or in
+ * the directory that the system property {@code muster.releases.directory} names. Several runs may share it.
+ */
 final class ReleasedExample {
     private static final String MODULE = "muster-helidon-example";
 
@@ -17,23 +22,37 @@ final class ReleasedExample {
     /**
      * Returns the jar of the commit, or the one that the system property {@code muster.upgrade.jar.COMMIT} names.
      */
-    static Path jar(String commit) throws IOException, InterruptedException {
+    static synchronized Path jar(String commit) throws IOException, InterruptedException {
         String property = "muster.upgrade.jar." + commit;
         String given = System.getProperty(property, "");
         if (!given.isEmpty()) {
             assertTrue(Files.isRegularFile(Path.of(given)), property + " names no file: " + given);
             return Path.of(given).toAbsolutePath();
         }
-        Path cache =
-                Files.createDirectories(Path.of("target", "releases", commit)).toAbsolutePath();
-        Path sources = Files.createDirectories(cache.resolve("sources"));
+        // Another compiler may make other class files, which a node takes for another application.
+        String name = commit + "-jdk" + Runtime.version().feature();
+        Path cache = Files.createDirectories(
+                        Path.of(System.getProperty("muster.releases.directory", "target/releases"), name))
+                .toAbsolutePath();
+        Path sources = cache.resolve("sources");
+        Path jar = sources.resolve(MODULE).resolve("target").resolve(MODULE + ".jar");
         Path built = cache.resolve("built");
-        if (!Files.exists(built)) {
-            GitHistory.extract(commit, ".", sources);
-            Commands.require(sources, cache.resolve("build.log"), maven());
-            Files.createFile(built);
+        try (FileChannel lock =
+                FileChannel.open(cache.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            // The holder's commands have time limits, and closing the channel releases the lock.
+            lock.lock();
+            if (!Files.exists(built) || !Files.exists(jar)) {
+                Files.deleteIfExists(built);
+                // Maven would take the half-written files of an interrupted build as up to date.
+                for (Path file : ReleasedProgram.filesIn(sources)) {
+                    Files.delete(file);
+                }
+                GitHistory.extract(commit, ".", sources);
+                Commands.require(sources, cache.resolve("build.log"), maven());
+                Files.createFile(built);
+            }
         }
-        return sources.resolve(MODULE).resolve("target").resolve(MODULE + ".jar");
+        return jar;
     }
 
     /** The old modules have the same version as the new ones, so they must never be installed. */

@@ -67,15 +67,15 @@ final class ReleasedProgram {
     }
 
     /**
-     * Writes {@code target/NAME.jar} with a copy of this build's libraries beside it, as Maven does. The program's
-     * tests can then build further jars from its manifest.
+     * Writes {@code target/NAME.jar} with a copy of this build's libraries beside it, as Maven does, and returns that
+     * file. The program's tests can then build further jars from its manifest.
      */
-    void jarWithLibraries(String name, String mainClass) throws IOException {
+    Path jarWithLibraries(String name, String mainClass) throws IOException {
         Path libraries = Files.createDirectories(classes.resolveSibling("libs"));
         for (Path library : filesIn(TARGET.resolve("libs"))) {
             Files.copy(library, libraries.resolve(library.getFileName()));
         }
-        pack(name, mainClass, manifestOf(TARGET.resolve("muster-helidon-example.jar")));
+        return pack(name, mainClass, manifestOf(TARGET.resolve("muster-helidon-example.jar")));
     }
 
     private static Manifest manifestOf(Path jar) throws IOException {

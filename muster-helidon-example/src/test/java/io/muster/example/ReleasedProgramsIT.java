@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compiles the programs of each release, unchanged, against this build, and runs them and their own tests. */
 @Tag("deep")
@@ -38,6 +38,7 @@ class ReleasedProgramsIT {
             "io/muster/example/KubernetesIT.java",
             "io/muster/example/RecoveryIT.java",
             "io/muster/example/ReleasedProgramsIT.java",
+            "io/muster/example/RewindDrillIT.java",
             "io/muster/example/UpgradeIT.java",
             "io/muster/example/launcher/LocalClusterIT.java",
             "io/muster/example/launcher/WindowsIT.java");
@@ -101,14 +102,19 @@ class ReleasedProgramsIT {
             "OrdersIT#keepTheirContractUnderFaults",
             "PlacementIT",
             "RepairsIT",
+            "SignUpIT",
             "TemporalOrdersIT",
             "WalletsIT");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path root;
 
+    static List<String> releases() {
+        return Releases.newest(Releases.ALL.size());
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f"})
+    @MethodSource("releases")
     void theExamplePassesItsOwnTests(String release) throws Exception {
         GitHistory.extract(release, EXAMPLE, root);
         for (String source : NOT_PROGRAMS) {
@@ -122,7 +128,7 @@ class ReleasedProgramsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2c77144", "f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f"})
+    @MethodSource("releases")
     void theTestsThatUseOnlyTheApiPass(String release) throws Exception {
         GitHistory.extract(release, "*/src/test/java/*", root);
         List<Path> roots = LIBRARIES.stream()
@@ -148,8 +154,12 @@ class ReleasedProgramsIT {
     }
 
     /** The first release has no archetype. */
+    static List<String> releasesWithArchetype() {
+        return Releases.newest(Releases.ALL.size() - 1);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"f885d297", "674c547d", "4539715e", "775dac3b", "6b11f25f"})
+    @MethodSource("releasesWithArchetype")
     void theGeneratedServiceKeepsItsWritesAndKeysWhenItsLeaderIsKilled(String release) throws Exception {
         Path jar = ReleasedProgram.compile(generate(release)).jar("service", "io.helidon.Main");
         List<String> command = ProcessCluster.javaJar(jar, "-XX:TieredStopAtLevel=1");

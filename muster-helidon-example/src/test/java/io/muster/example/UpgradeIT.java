@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades three processes from a release to this build, one at a time, under orders, deposits and locks. If the
@@ -65,8 +65,12 @@ class UpgradeIT {
 
     private record Load(AtomicInteger rounds, CompletableFuture<Void> end) {}
 
+    static List<String> releases() {
+        return Releases.newest(3);
+    }
+
     @ParameterizedTest
-    @CsvSource({"6b11f25f", "775dac3b", "4539715e"})
+    @MethodSource("releases")
     void everyAcknowledgedCallTakesEffectOnce(String release) throws Exception {
         Path released = ReleasedExample.jar(release);
         for (String id : List.of("n1", "n2", "n3")) {

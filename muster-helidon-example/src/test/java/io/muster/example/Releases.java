@@ -1,0 +1,21 @@
+package io.muster.example;
+
+import java.util.List;
+
+/** The released commits. The system property {@code muster.releases=N} limits the tests to the newest N of them. */
+final class Releases {
+    /** All releases, the newest first. */
+    static final List<String> ALL =
+            List.of("d479194e", "6b11f25f", "775dac3b", "4539715e", "674c547d", "f885d297", "2c77144");
+
+    private Releases() {}
+
+    /** Returns the newest releases, at most {@code count} and at most as many as the property allows. */
+    static List<String> newest(int count) {
+        String limit = System.getProperty("muster.releases", Integer.toString(count));
+        if (!limit.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException("muster.releases is '" + limit + "': give a number from 1");
+        }
+        return ALL.subList(0, Math.min(count, Integer.parseInt(limit)));
+    }
+}
