@@ -8,6 +8,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("deep")
 class KilledUpgradeIT {
     private static final String EXAMPLE = "muster-helidon-example";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
     private static final String TEXT = "text/plain";
     private static final String JSON = "application/json";
 

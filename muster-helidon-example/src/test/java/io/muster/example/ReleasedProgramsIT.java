@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.testing.process.Answer;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -197,7 +197,7 @@ class ReleasedProgramsIT {
     }
 
     private static String receive(NodeProcess node, String key) {
-        return text(node.http().within(Duration.ofSeconds(30)).post("/stock/nails?count=5", "text/plain", "", key));
+        return text(node.http().within(Timeouts.seconds(30)).post("/stock/nails?count=5", "text/plain", "", key));
     }
 
     private static String text(Answer answer) {

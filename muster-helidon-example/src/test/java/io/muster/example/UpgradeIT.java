@@ -9,6 +9,7 @@ import io.muster.testing.process.Await;
 import io.muster.testing.process.NodeClient;
 import io.muster.testing.process.NodeProcess;
 import io.muster.testing.process.ProcessCluster;
+import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("deep")
 class UpgradeIT {
     private static final Path CURRENT = Path.of("target", "muster-helidon-example.jar");
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Timeouts.minutes(2);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Set<Integer> UNANSWERED = Set.of(Answer.NOT_SENT, Answer.LOST, 503, 504);
     private static final int ROUNDS_PER_STAGE = 5;

@@ -6,6 +6,7 @@ import io.muster.service.Service;
 import io.muster.service.Services;
 import io.muster.testing.process.Await;
 import io.muster.testing.proxy.FreePort;
+import io.muster.testing.scale.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 
 /** The nodes {@code n1}, {@code n2} and so on in this JVM, with all services, placement and the MVStore. */
 final class ReleasedCluster implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Timeouts.seconds(60);
 
     /** One more than the replicas of a shard, so that each node lacks a shard. */
     static final int NODES = 4;

@@ -27,7 +27,7 @@ class StateLockTest {
     void aVirtualReaderWaitsUntilItsDeadlineOrTheEndOfTheBatch() throws Exception {
         lock.lockWrite();
         FutureTask<Boolean> patient = waitingReader(600_000);
-        assertFalse(waitingReader(900).get(30, TimeUnit.SECONDS));
+        assertFalse(waitingReader(900).get(Timeouts.scale(30), TimeUnit.SECONDS));
         lock.unlockWrite();
         assertTrue(patient.get(Timeouts.scale(30), TimeUnit.SECONDS));
     }
