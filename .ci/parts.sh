@@ -55,7 +55,7 @@ repeat_command() {
     local option command=".ci/test '$1'"
     for option in ${part_options[@]+"${part_options[@]}"} ${options[@]+"${options[@]}"}; do
         case $option in
-            -Dmuster.releases.directory=*) ;;
+            -Dmuster.test.releases.directory=*) ;;
             -P* | -Dmuster.*) command+=" $option" ;;
         esac
     done

@@ -12,7 +12,7 @@ import java.util.List;
 
 /**
  * Builds the example of a released commit from the git history, once. The builds stay in {@code target/releases}, or in
- * the directory that the system property {@code muster.releases.directory} names. Several runs may share it.
+ * the directory that the system property {@code muster.test.releases.directory} names. Several runs may share it.
  */
 final class ReleasedExample {
     private static final String MODULE = "muster-helidon-example";
@@ -32,7 +32,7 @@ final class ReleasedExample {
         // Another compiler may make other class files, which a node takes for another application.
         String name = commit + "-jdk" + Runtime.version().feature();
         Path cache = Files.createDirectories(
-                        Path.of(System.getProperty("muster.releases.directory", "target/releases"), name))
+                        Path.of(System.getProperty("muster.test.releases.directory", "target/releases"), name))
                 .toAbsolutePath();
         Path sources = cache.resolve("sources");
         Path jar = sources.resolve(MODULE).resolve("target").resolve(MODULE + ".jar");

@@ -2,7 +2,7 @@ package io.muster.example;
 
 import java.util.List;
 
-/** The released commits. The system property {@code muster.releases=N} limits the tests to the newest N of them. */
+/** The released commits. The system property {@code muster.test.releases=N} limits the tests to the newest N. */
 final class Releases {
     /** All releases, the newest first. */
     static final List<String> ALL =
@@ -12,9 +12,9 @@ final class Releases {
 
     /** Returns the newest releases, at most {@code count} and at most as many as the property allows. */
     static List<String> newest(int count) {
-        String limit = System.getProperty("muster.releases", Integer.toString(count));
+        String limit = System.getProperty("muster.test.releases", Integer.toString(count));
         if (!limit.matches("[1-9]\\d{0,8}")) {
-            throw new IllegalArgumentException("muster.releases is '" + limit + "': give a number from 1");
+            throw new IllegalArgumentException("muster.test.releases is '" + limit + "': give a number from 1");
         }
         return ALL.subList(0, Math.min(count, Integer.parseInt(limit)));
     }

@@ -93,7 +93,8 @@ final class ConfigNames {
                     || isKubernetesVariable(name)
                     || COMMAND_LINE.contains(name)
                     || BUILD_PROPERTY.matcher(name).matches()
-                    // The options of the simulator reach all tests of a build, also those on real nodes.
+                    // The options of the test kit reach all tests of a build, also those on real nodes.
+                    || name.startsWith("muster.test.")
                     || name.startsWith("muster.sim.")) {
                 continue;
             }

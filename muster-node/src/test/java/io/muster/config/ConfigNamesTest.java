@@ -65,6 +65,7 @@ class ConfigNamesTest {
         "muster.bom.version",
         "muster-cdi.version",
         "muster.groupId",
+        "muster.test.time-factor",
         "muster.home"
     })
     void aPropertyOfTheBuildIsNoKey(String name) {
