@@ -67,6 +67,20 @@ class ThreeNodesTest extends WithCluster {
     }
 
     @Test
+    void anAdoptionOnAHaltedNodeBlamesNoPeer() {
+        cluster.awaitVoters(3);
+        Cluster.Member halted = cluster.get(0);
+        halted.gate().dies = true;
+        halted.gate().wakeup();
+        Await.until("n1 has halted", () -> halted.status().failure() != null);
+        String message = assertThrows(
+                        MusterException.class,
+                        () -> halted.node().administration().adoptState(Cluster.GROUP, "n2", SHORT))
+                .getMessage();
+        assertTrue(message.contains("this node has halted") && !message.contains("remove"), message);
+    }
+
+    @Test
     void aStoppedLeaderIsReplacedAndNothingIsLost() {
         Cluster.Member leader = cluster.leader();
         for (int i = 1; i <= 20; i++) {

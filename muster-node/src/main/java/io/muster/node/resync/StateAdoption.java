@@ -240,6 +240,13 @@ public final class StateAdoption {
         }
 
         private ServiceException unfinished(String id, String why) {
+            // A halted node reaches no peer. The advice to remove that peer could cost the only right state.
+            String halt = node.health().failure();
+            if (halt != null) {
+                return failure(
+                        changes ? Reason.UNKNOWN : Reason.UNAVAILABLE,
+                        "this node has halted (" + halt + "). Repeat the call after its restart");
+            }
             return changes
                     ? failure(Reason.UNKNOWN, "node " + id + " has not finished (" + why + "). Repeat the call")
                     : failure(

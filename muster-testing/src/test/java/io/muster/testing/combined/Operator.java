@@ -323,6 +323,9 @@ final class Operator {
             if (advised.find()) {
                 String standby = advised.group(1);
                 run.plan.later(0, () -> run.rollout.pin(standby, activeBuild(standby)));
+            } else if (failure != null && failure.getMessage().contains("Repeat the call after its restart")) {
+                // The liveness probe restarts a halted node, and the number of actions stays bounded.
+                run.coverage.count("operator: commands on a halted node");
             } else if (failure != null && cluster.disturbedAt() < began && ++failures == FAILURES_MAX) {
                 run.timeline.fail("the command for " + request.remedy + " fails", failure.getMessage());
             }
