@@ -14,7 +14,7 @@ open && /^ *<(failure|error)[ >\/]/ {
     open = 0
     message = attribute("message")
     if (message == "") message = attribute("type")
-    command = match(message, /\.ci\/test (--deep )?[A-Za-z#]+ -D[a-z.]+=[A-Z0-9]+(,[A-Z0-9]+)*/) ? substr(message, RSTART, RLENGTH) : ""
+    command = match(message, /\.ci\/test (--deep )?[A-Za-z#]+ -D[a-z.]+=[A-Z0-9]+((,|\.\.)[A-Z0-9]+)*/) ? substr(message, RSTART, RLENGTH) : ""
     gsub(/&#[0-9]+;|\t/, " ", message)
     gsub(/&lt;/, "<", message)
     gsub(/&gt;/, ">", message)

@@ -38,7 +38,8 @@ run_hour_part() {
 }
 
 hour_gate() {
-    .ci/run -Dmaven.test.failure.ignore ${options[@]+"${options[@]}"} >"$log" 2>&1 || problems+=("repeat it with .ci/run")
+    .ci/run -Dmaven.test.failure.ignore -Dsurefire.timeout="$jvm_limit" -Dfailsafe.timeout="$jvm_limit" \
+        ${options[@]+"${options[@]}"} >"$log" 2>&1 || problems+=("repeat it with .ci/run")
 }
 
 hour_seeds() {

@@ -1,5 +1,5 @@
 # Runs one part of a deep run, and keeps its row for the table. Sourced by .ci/deep.
-# Reads the variables output (a directory), options (for Maven) and class_limit (in seconds).
+# Reads the variables output (a directory), options (for Maven) and jvm_limit (in seconds).
 
 rows=() findings=()
 
@@ -24,7 +24,6 @@ maven() {
 begin_part() {
     part=$1 began=$SECONDS problems=() part_options=()
     report_directories | xargs rm -rf
-    rm -rf "${output:?}/$part"
     mkdir -p "$output/$part"
     log=$output/$part/maven.log
     echo "== $part, output in $log"
@@ -41,7 +40,7 @@ run_classes() {
     maven verify --projects "$modules" --also-make --fail-never -Dmaven.test.failure.ignore \
         -Dtest="${tests:-none}" -Dit.test="${its:-none}" -Dtest.output.to.file=true \
         -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-        -DreuseForks=false -Dsurefire.timeout="$class_limit" -Dfailsafe.timeout="$class_limit" \
+        -DreuseForks=false -Dsurefire.timeout="$jvm_limit" -Dfailsafe.timeout="$jvm_limit" \
         -Dtest.jvms="$(test_jvms)" "$@" >>"$log" 2>&1 || problems+=("Maven has failed")
     local reported
     reported=$(reports)
@@ -51,11 +50,14 @@ run_classes() {
     done
 }
 
+# Prints the command for a test. A second argument is a command that already selects one of its seeds or mutants.
 repeat_command() {
     local option command=".ci/test '$1'"
+    command=${2:-$command}
     for option in ${part_options[@]+"${part_options[@]}"} ${options[@]+"${options[@]}"}; do
         case $option in
             -Dmuster.test.releases.directory=*) ;;
+            -Dmuster.test.seeds=* | -Dmuster.mutant*) [ -n "${2:-}" ] || command+=" $option" ;;
             -P* | -Dmuster.*) command+=" $option" ;;
         esac
     done
@@ -71,7 +73,7 @@ end_part() {
     read -r passed failed skipped < <(reports | xargs awk -f .ci/count.awk /dev/null)
     [ $((passed + failed)) -gt 0 ] || problems+=("no test has run")
     while IFS=$'\t' read -r test message command; do
-        findings+=("FAILED in $part: $test: $message"$'\n'"    ${command:-$(repeat_command "$test")}")
+        findings+=("FAILED in $part: $test: $message"$'\n'"    $(repeat_command "$test" "$command")")
     done < <(reports | xargs awk -f .ci/failures.awk /dev/null)
     for message in ${problems[@]+"${problems[@]}"}; do findings+=("FAILED in $part: $message"); done
     [ ${#findings[@]} -eq "$known" ] || printf '%s\n' "${findings[@]:$known}" | tee "$output/$part/failures.txt"

@@ -315,6 +315,10 @@ final class Operator {
         }
     }
 
+    private boolean hasHalted(String id) {
+        return cluster.isUp(id) && cluster.status(id).failure() != null;
+    }
+
     private void command(Request request, String name, Consumer<Administration> command) {
         String id = run.setup.isHolder(request.node) ? request.node : dice.any(cluster.holders());
         long began = run.agenda.now();
@@ -323,7 +327,7 @@ final class Operator {
             if (advised.find()) {
                 String standby = advised.group(1);
                 run.plan.later(0, () -> run.rollout.pin(standby, activeBuild(standby)));
-            } else if (failure != null && failure.getMessage().contains("Repeat the call after its restart")) {
+            } else if (failure != null && hasHalted(id) && failure.getMessage().contains("after its restart")) {
                 // The liveness probe restarts a halted node, and the number of actions stays bounded.
                 run.coverage.count("operator: commands on a halted node");
             } else if (failure != null && cluster.disturbedAt() < began && ++failures == FAILURES_MAX) {
