@@ -167,7 +167,8 @@ abstract class GeneratedBeansCheck {
             failures.add(programs + ": " + failure.lines().limit(5).collect(Collectors.joining(" "))
                     + "\nrepeat it with "
                     + SeedRange.command(
-                            getClass().getSimpleName(), programs.getFirst().seed()) + ".." + programs.getLast().seed());
+                            getClass().getSimpleName(), programs.getFirst().seed()) + ".."
+                    + programs.getLast().seed());
         }
     }
 

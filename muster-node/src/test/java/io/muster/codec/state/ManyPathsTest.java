@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Saves, loads, hashes, copies and exports values that have far more paths than objects. */
 @Tag("slow")
-@ScaledTimeout(seconds = 60)
+@ScaledTimeout(seconds = 60, separateThread = true)
 class ManyPathsTest {
     static class Task {
         Task first;
