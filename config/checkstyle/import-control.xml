@@ -310,6 +310,7 @@
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
     <allow class="io.muster.apply.LeadingHandler"/>
+    <allow class="io.muster.apply.Urgency"/>
     <allow class="io.muster.log.AtomicFiles"/>
     <allow class="io.muster.log.FileDevice"/>
     <allow pkg="io.muster.service"/>
@@ -340,6 +341,7 @@
     <allow pkg="io.muster.bytecode"/>
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.WorkSource"/>
+    <allow class="io.muster.apply.RefusedIds"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->
     <disallow pkg="io.muster.cdi.service"/>
     <allow pkg="io.muster.cdi"/>

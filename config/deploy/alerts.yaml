@@ -137,7 +137,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load or raise muster.limits.queue."
+          summary: "{{ $labels.instance }} keeps refusing calls. Reduce the load, or make the writes faster."
+          remedy: problems.md#overload
 
       - alert: MusterShardNearlyFull
         expr: (muster_shard_bytes - muster_shard_evictable_bytes or muster_shard_bytes) > ignoring(group) group_left 0.8 * muster_shard_max_bytes

@@ -297,6 +297,11 @@ public final class Envelope {
         return envelope.size() > FLAGS && (envelope.asBuffer().get(FLAGS) & BULK) != 0;
     }
 
+    /** Returns the same for a valid envelope, and allocates nothing. */
+    public static boolean isBulk(byte[] envelope) {
+        return (envelope[FLAGS] & BULK) != 0;
+    }
+
     /**
      * Returns the encoded commands in the payload of a COMMAND log entry: one for an ordinary write, or all those of a
      * bulk write.
@@ -305,6 +310,15 @@ public final class Envelope {
      */
     public static List<byte[]> commands(byte[] envelope) {
         return decodeCommand(Payload.wrap(envelope)).commands();
+    }
+
+    /** Returns the number of commands in the payload of a COMMAND log entry. A malformed one counts as one. */
+    public static int commandCount(Payload envelope) {
+        try {
+            return isBulk(envelope) ? decodeCommand(envelope).commands().size() : 1;
+        } catch (MalformedEnvelopeException e) {
+            return 1;
+        }
     }
 
     /** Returns the idempotency key in the payload of a COMMAND log entry, or null if it has none or is malformed. */

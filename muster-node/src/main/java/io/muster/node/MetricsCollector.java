@@ -76,7 +76,7 @@ final class MetricsCollector {
         values.put("muster_log_reads_total", stats.entriesRead());
         values.put("muster_inflight_bytes", parts.admission().bytes());
         values.put("muster_queue_length", (long) parts.admission().calls());
-        values.put("muster_overload_refused_total", parts.admission().refused());
+        values.merge("muster_overload_refused_total", parts.admission().refused(), Long::sum);
         values.put("muster_groups_active", (long) parts.groups().size());
         parts.groups().forEach((name, localGroup) -> add(values, name, localGroup));
         addPeerLag(values);
@@ -115,6 +115,9 @@ final class MetricsCollector {
         values.put("muster_raft_applied_index" + label, localGroup.state().applied());
         values.put("muster_raft_durable_index" + label, status.durable());
         values.put("muster_raft_last_index" + label, status.last());
+        values.put(
+                "muster_write_wait_milliseconds" + label,
+                localGroup.state().overload().waitMillis());
         values.put("muster_snapshot_index" + label, status.snapshot());
         values.put("muster_raft_voters" + label, (long)
                 status.membership().electorate().voters().size());

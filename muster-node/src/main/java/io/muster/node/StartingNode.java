@@ -12,9 +12,11 @@ import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterException;
 import io.muster.NotReadyException;
+import io.muster.OverloadedException;
 import io.muster.Requests;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import io.muster.apply.RefusedIds;
 import io.muster.codes.NodeCodes;
 import io.muster.duty.Duty;
 import io.muster.duty.WakeSignal;
@@ -334,7 +336,7 @@ final class StartingNode implements RunningNode {
     }
 
     /** A group handle that refuses calls until the node runs, and then delegates to the real group. */
-    private final class PendingGroup implements Group {
+    private final class PendingGroup implements Group, RefusedIds {
         private final String name;
         private final @Nullable ClientSession session;
 
@@ -365,6 +367,11 @@ final class StartingNode implements RunningNode {
         @Override
         public CommandId newCommand() {
             return real().newCommand();
+        }
+
+        @Override
+        public OverloadedException exchangeId(CommandId used, OverloadedException refusal) {
+            return real() instanceof RefusedIds ids ? ids.exchangeId(used, refusal) : refusal;
         }
 
         @Override

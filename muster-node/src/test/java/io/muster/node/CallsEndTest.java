@@ -12,6 +12,7 @@ import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.Outcome;
+import io.muster.OverloadedException;
 import io.muster.ReadTimeoutException;
 import io.muster.WriteOptions;
 import io.muster.node.call.NodeSession;
@@ -208,6 +209,19 @@ class CallsEndTest extends WithCluster {
         node.journal().gate.countDown();
         assertEquals(List.of(), failures(calls));
         assertEquals(List.of("before", "block", "second", "third"), node.read());
+    }
+
+    @Test
+    void anExchangedIdLetsTheReplicasDropTheLaterResults() {
+        NodeSessions sessions = new NodeSessions(new java.util.SplittableRandom(2));
+        NodeSession session = sessions.current();
+        CommandId id = sessions.allocateAndClaim().id();
+        sessions.exchangeId(session, id, new OverloadedException("a limit", Duration.ZERO, id), LONG, 0);
+        for (int i = 0; i < 1_000; i++) {
+            session.resolve(sessions.allocateAndClaim().id().sequence());
+        }
+        session.advance();
+        assertEquals(1_002 - NodeSession.KEPT, session.ackBelow());
     }
 
     @Test

@@ -111,7 +111,8 @@ class WriteCostTest extends WithCluster {
                 calls[i] = group.submit(command, options);
             }
             submitted = threads.getCurrentThreadAllocatedBytes();
-            Await.until("the leader has appended", () -> leader.status().lastIndex() >= end);
+            // The rest waits in front of the log until the disks answer.
+            Await.until("the leader has appended", () -> leader.status().lastIndex() > end - count);
         } finally {
             disks.complete(true);
         }

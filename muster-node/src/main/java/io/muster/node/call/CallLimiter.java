@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A bounded number of blocking callers may wait for capacity until their deadline. Every refusal is DEFINITE.
  * Thread-safe.
  */
-public final class CallLimiter {
+public final class CallLimiter implements CallSlots {
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     private final int callsMax;
@@ -62,12 +62,23 @@ public final class CallLimiter {
         this.waits = limits.waits();
     }
 
+    /** Returns a view of this capacity with a reserve of its own. */
+    public CallSlots withReserve() {
+        return new ReservedSlots(this, callsMax, bytesMax);
+    }
+
+    /** Takes capacity for a call in a reserve. All reserves together may exceed the limits by half. */
+    boolean enterReserve(int size) {
+        return ask(size, callsMax + callsMax / 2, bytesMax + bytesMax / 2) == Admission.ADMITTED;
+    }
+
     /**
      * Reserves capacity for a call of {@code size} bytes, without waiting for capacity to become free.
      *
      * @return null on success, in which case the caller must later call {@link #leave}; otherwise the exception with
      *     which to fail the call
      */
+    @Override
     public @Nullable MusterException enter(int size, @Nullable CommandId id) {
         MusterException refusal = refusal(ask(size), id);
         if (refusal instanceof OverloadedException) {
@@ -88,6 +99,7 @@ public final class CallLimiter {
      * @return null on success, in which case the caller must later call {@link #leave}; otherwise the exception with
      *     which to fail the call
      */
+    @Override
     public @Nullable MusterException enter(int size, @Nullable CommandId id, long deadline) {
         if (!waits) {
             return enter(size, id);
@@ -139,13 +151,17 @@ public final class CallLimiter {
     }
 
     private Admission ask(int size) {
+        return ask(size, callsMax, bytesMax);
+    }
+
+    private Admission ask(int size, int callLimit, long byteLimit) {
         if (shut != null) {
             return Admission.SHUT;
         }
-        if (!take(bytes, size, bytesMax)) {
+        if (!take(bytes, size, byteLimit)) {
             return Admission.NO_BYTES;
         }
-        if (!take(calls, 1, callsMax)) {
+        if (!take(calls, 1, callLimit)) {
             bytes.addAndGet(-size);
             return Admission.NO_SLOT;
         }
@@ -168,6 +184,7 @@ public final class CallLimiter {
         }
     }
 
+    @Override
     public void leave(int size) {
         calls.decrementAndGet();
         bytes.addAndGet(-size);
@@ -204,8 +221,9 @@ public final class CallLimiter {
         }
     }
 
+    @Override
     public boolean isHalfFull() {
-        return calls.get() >= callsMax / 2;
+        return calls.get() >= callsMax / 2 || bytes.get() >= bytesMax / 2;
     }
 
     public int calls() {

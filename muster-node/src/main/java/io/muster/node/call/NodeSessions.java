@@ -1,6 +1,8 @@
 package io.muster.node.call;
 
 import io.muster.CommandId;
+import io.muster.OverloadedException;
+import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -17,6 +19,8 @@ public final class NodeSessions {
     private final RandomGenerator random;
     private final LinkedBlockingQueue<Allocation> refused = new LinkedBlockingQueue<>(REFUSED_MAX);
     private volatile NodeSession current;
+    private volatile @Nullable NodeSession spare;
+    private long spareSince;
 
     public NodeSessions(RandomGenerator random) {
         this.random = random;
@@ -84,6 +88,43 @@ public final class NodeSessions {
             throw new IllegalStateException("number " + allocation.id() + " was used before it was drawn");
         }
         return allocation;
+    }
+
+    /**
+     * Releases the id of a write that has reached no log, and returns its refusal with an id of the spare session.
+     *
+     * <p>A caller may retry with the id of a refusal, but few do. While an id is reserved, the replicas keep all later
+     * results of its session. The spare session has only those of such retries.
+     *
+     * @param timeout the idle time after which the replicas forget a session
+     */
+    public OverloadedException exchangeId(
+            @Nullable NodeSession session, CommandId id, OverloadedException refusal, Duration timeout, long now) {
+        if (session != null) {
+            session.resolve(id.sequence());
+        }
+        return refusal.commandId().isEmpty()
+                ? refusal
+                : new OverloadedException(refusal.limit(), refusal.retryAfter().orElseThrow(), spareId(timeout, now));
+    }
+
+    private synchronized CommandId spareId(Duration timeout, long now) {
+        NodeSession session = spare;
+        if (session != null && session.state != NodeSession.State.GONE && now - spareSince < timeout.toNanos() / 4) {
+            long number = session.draw();
+            if (number != 0) {
+                return new CommandId(session.id, number);
+            }
+        }
+        NodeSession next = fresh();
+        spare = next;
+        spareSince = now;
+        return new CommandId(next.id, next.draw());
+    }
+
+    /** Returns the session of the ids that refusals carry, or null before the first refusal. */
+    public @Nullable NodeSession spare() {
+        return spare;
     }
 
     private synchronized void replace(NodeSession used) {

@@ -63,6 +63,9 @@ public enum RefusalCode {
     /** The prefix for a full backlog of work. It shares {@link #KEYS_FULL}, which older nodes do not retry either. */
     public static final String BACKLOG_PHRASE = "the backlog of the work that writes have started";
 
+    /** The limit of a write that would miss its deadline. It also shares {@link #KEYS_FULL}. */
+    public static final String DEADLINE_PHRASE = "the queue of the writes that can finish within this timeout";
+
     /** The end of the message of an {@link OverloadedException}, which carries its time to wait. */
     private static final Pattern WAIT = Pattern.compile(" is full, retry in (\\d{1,15}) ms");
 
@@ -102,7 +105,7 @@ public enum RefusalCode {
         return switch (refusal) {
             case UnknownCommandException unknown -> UNKNOWN_COMMAND;
             case OverloadedException full ->
-                full.limit().startsWith(KEYS_FULL_PHRASE) || full.limit().startsWith(BACKLOG_PHRASE)
+                Stream.of(KEYS_FULL_PHRASE, BACKLOG_PHRASE, DEADLINE_PHRASE).anyMatch(full.limit()::startsWith)
                         ? KEYS_FULL
                         : OVERLOADED;
             case CommandRejectedException rejected ->
@@ -161,8 +164,7 @@ public enum RefusalCode {
         }
         return switch (this) {
             case VOIDED, REPEATED -> new VoidedWriteException(start, detail.strip(), id);
-            case OVERLOADED -> new OverloadedException(quoted, RefusalMapper.SOON, id);
-            case KEYS_FULL -> new OverloadedException(quoted, waitIn(message), id);
+            case OVERLOADED, KEYS_FULL -> new OverloadedException(quoted, waitIn(message), id);
             case NOT_ENCODABLE ->
                 new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, quoted, id);
             case TOO_LARGE -> new CommandRejectedException(CommandRejectedException.Reason.TOO_LARGE, quoted, id);

@@ -48,11 +48,14 @@ public final class WriteCall extends LoopRequest implements Waiter {
     /** The span of a traced write as a W3C {@code traceparent}. It is set before the event loop gets the call. */
     public @Nullable String traceParent;
 
+    /** Whether the caller does not know the id, so that a refusal may carry another. */
+    public volatile boolean unnamed;
+
     // Whether the call has ended: 1 if so, otherwise 0. The thread that sets this flag first releases the call's
     // capacity in the CallLimiter, and only then completes the future. The capacity is therefore free again when the
     // caller makes its next call.
     private volatile int over;
-    private final @Nullable CallLimiter admission;
+    private final @Nullable CallSlots admission;
 
     /** The position of this call in the order of arrival at the event loop; 0 until it arrives. */
     @ConfinedTo("loop")
@@ -98,7 +101,7 @@ public final class WriteCall extends LoopRequest implements Waiter {
      * Creates a write. The caller must already have reserved capacity for it in {@code admission}, which limits the
      * node's pending calls. {@code admission} is null for internal writes, which are not limited.
      */
-    public WriteCall(int group, Options options, CallFuture<CommandResult> future, @Nullable CallLimiter admission) {
+    public WriteCall(int group, Options options, CallFuture<CommandResult> future, @Nullable CallSlots admission) {
         super(group);
         this.future = future;
         this.kind = options.kind;

@@ -15,11 +15,14 @@ import io.muster.Subscriber;
 import io.muster.WriteOptions;
 import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
+import io.muster.apply.RefusedIds;
 import io.muster.apply.TypedStateMachine;
+import io.muster.apply.Urgency;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
+import io.muster.node.call.CallSlots;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.LoopRequest;
@@ -54,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It encodes and checks a call on the caller's thread and passes it to the event loop.
  */
-public final class GroupHandle implements Group {
+public final class GroupHandle implements Group, RefusedIds {
     /** How long a caller waits beyond its deadline, in case the event loop is stuck and does not fail the call. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
@@ -64,7 +67,8 @@ public final class GroupHandle implements Group {
     private final CommandHandler handler;
     private final GroupStateMachine state;
     private final NodeSessions sessions;
-    private final CallLimiter admission;
+    private final CallSlots admission;
+    private final CallSlots urgent;
     private final Mailbox<LoopRequest> requests;
     private final OpenBatch batch;
 
@@ -98,7 +102,8 @@ public final class GroupHandle implements Group {
         this.handler = handler;
         this.state = groupContext.state();
         this.sessions = groupContext.sessions();
-        this.admission = admission;
+        this.admission = admission.withReserve();
+        this.urgent = admission.withReserve();
         this.requests = requests;
         this.batch = replica.batch;
         this.local = replica.holds;
@@ -187,7 +192,19 @@ public final class GroupHandle implements Group {
      * The command id and the result future of a submitted write. If the write was rejected immediately, the future has
      * already failed.
      */
-    private record Submitted(CommandId id, CompletableFuture<CommandResult> future) {}
+    private record Submitted(CommandId id, CompletableFuture<CommandResult> future, @Nullable WriteCall open) {
+        Submitted(CommandId id, MusterException refusal) {
+            this(id, CompletableFuture.failedFuture(refusal), null);
+        }
+
+        /** Returns the id for a caller that stops waiting, and may retry with it. */
+        CommandId revealId() {
+            if (open != null) {
+                open.unnamed = false;
+            }
+            return id;
+        }
+    }
 
     private Submitted write(byte[] command, WriteOptions options, Entry entry) {
         Name named = name(options.commandId());
@@ -205,19 +222,19 @@ public final class GroupHandle implements Group {
             byte[] command, WriteOptions options, Entry entry, Name named, @Nullable String traceParent) {
         MusterException refusal = fault(command, named.id, entry);
         if (refusal != null) {
-            return refused(named, refusal);
+            return refused(named, options, refusal);
         }
-        WriteCall call = call(command, options, named);
+        CallSlots slots = slotsFor(command);
+        WriteCall call = call(command, options, named, slots);
+        call.unnamed = options.commandId() == null;
         call.traceParent = traceParent;
 
         if (entry == Entry.BULK || entry == Entry.BULK_WAITING) {
             Envelope.markBulk(call.envelope);
         }
-        refusal = entry.waits
-                ? admission.enter(call.bytes, call.id, call.deadline)
-                : admission.enter(call.bytes, call.id);
+        refusal = entry.waits ? slots.enter(call.bytes, call.id, call.deadline) : slots.enter(call.bytes, call.id);
         if (refusal == null && !requests.offerWithoutWaking(call)) {
-            admission.leave(call.bytes);
+            slots.leave(call.bytes);
             refusal = full(call.id);
         }
         if (refusal == null) {
@@ -226,7 +243,15 @@ public final class GroupHandle implements Group {
             }
             lifetime.answer(call);
         }
-        return refusal == null ? new Submitted(named.id, call.future) : refused(named, refusal);
+        return refusal == null ? new Submitted(named.id, call.future, call) : refused(named, options, refusal);
+    }
+
+    private CallSlots slotsFor(byte[] command) {
+        return handler instanceof Urgency.Source source
+                        && admission.isHalfFull()
+                        && source.urgency(command).urgent()
+                ? urgent
+                : admission;
     }
 
     private Name name(@Nullable CommandId given) {
@@ -236,7 +261,8 @@ public final class GroupHandle implements Group {
         }
         NodeSession current = sessions.current();
         if (current.id != given.session()) {
-            return new Name(null, given, false);
+            NodeSession spare = sessions.spare();
+            return new Name(spare != null && spare.id == given.session() ? spare : null, given, false);
         }
         // The first use of an id from newCommand() is treated like a newly allocated id.
         return new Name(current, given, current.claim(given.sequence()));
@@ -264,7 +290,7 @@ public final class GroupHandle implements Group {
                         callId);
     }
 
-    private WriteCall call(byte[] command, WriteOptions options, Name named) {
+    private WriteCall call(byte[] command, WriteOptions options, Name named, CallSlots slots) {
         String key = options.idempotencyKey();
         NodeSession session = named.session;
         byte[] envelope = Envelope.command(
@@ -291,13 +317,26 @@ public final class GroupHandle implements Group {
                         options.forward(),
                         key),
                 new CallFuture<>(environment),
-                admission);
+                slots);
     }
 
-    private Submitted refused(Name named, MusterException refusal) {
+    private Submitted refused(Name named, WriteOptions options, MusterException refusal) {
         metrics.failed(refusal.outcome());
+        if (options.commandId() == null && refusal instanceof OverloadedException full) {
+            return new Submitted(named.id, exchangeId(named.session, named.id, full));
+        }
         sessions.refused(named.session, named.id, refusal.retryable());
-        return new Submitted(named.id, CompletableFuture.failedFuture(refusal));
+        return new Submitted(named.id, refusal);
+    }
+
+    @Override
+    public OverloadedException exchangeId(CommandId used, OverloadedException refusal) {
+        NodeSession current = sessions.current();
+        return current.id == used.session() ? exchangeId(current, used, refusal) : refusal;
+    }
+
+    private OverloadedException exchangeId(@Nullable NodeSession session, CommandId used, OverloadedException refusal) {
+        return sessions.exchangeId(session, used, refusal, config.sessions().timeout(), environment.nanoTime());
     }
 
     private MusterException full(@Nullable CommandId callId) {
@@ -325,9 +364,9 @@ public final class GroupHandle implements Group {
             throw thrown(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CallInterruptedException("the result of a write", call.id);
+            throw new CallInterruptedException("the result of a write", call.revealId());
         } catch (TimeoutException e) {
-            throw new CommandTimeoutException("the loop of this node did not answer", call.id);
+            throw new CommandTimeoutException("the loop of this node did not answer", call.revealId());
         }
     }
 
@@ -407,7 +446,7 @@ public final class GroupHandle implements Group {
         }
         MusterException refusal = fault(commands, options.commandId());
         if (refusal != null) {
-            return () -> refused(name(options.commandId()), refusal);
+            return () -> refused(name(options.commandId()), options, refusal);
         }
         byte[] packed = BulkFormat.pack(commands);
         return () -> write(packed, options, entry);

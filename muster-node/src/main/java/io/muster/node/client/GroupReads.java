@@ -9,6 +9,7 @@ import io.muster.ReadTimeoutException;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
 import io.muster.node.call.CallLimiter;
+import io.muster.node.call.CallSlots;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.LockedSection;
 import io.muster.node.call.LoopRequest;
@@ -51,7 +52,7 @@ public final class GroupReads {
     private final GroupStateMachine state;
     private final GroupLifetime lifetime;
     private final ReadLeases readLeases;
-    private final CallLimiter admission;
+    private final CallSlots admission;
     private final Mailbox<LoopRequest> requests;
     private final NodeMetrics metrics;
     private final NodeEnvironment environment;
@@ -79,7 +80,7 @@ public final class GroupReads {
         this.environment = groupContext.environment();
         this.observer = groupContext.environment().observer();
         this.readLeases = readLeases;
-        this.admission = admission;
+        this.admission = admission.withReserve();
         this.requests = requests;
         this.refusal = refusal;
     }

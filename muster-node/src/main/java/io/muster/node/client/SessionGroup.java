@@ -6,8 +6,10 @@ import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.Consistency;
 import io.muster.Group;
+import io.muster.OverloadedException;
 import io.muster.Subscriber;
 import io.muster.WriteOptions;
+import io.muster.apply.RefusedIds;
 import io.muster.apply.TypedStateMachine;
 import io.muster.node.state.GroupStateMachine;
 import io.muster.read.ClientSession;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A group bound to a client session, which records the index that each call has seen. */
-final class SessionGroup implements Group {
+final class SessionGroup implements Group, RefusedIds {
     private static final UUID UNKNOWN = new UUID(0, 0);
 
     private final GroupHandle group;
@@ -87,6 +89,11 @@ final class SessionGroup implements Group {
     @Override
     public CommandId newCommand() {
         return group.newCommand();
+    }
+
+    @Override
+    public OverloadedException exchangeId(CommandId used, OverloadedException refusal) {
+        return group.exchangeId(used, refusal);
     }
 
     @Override

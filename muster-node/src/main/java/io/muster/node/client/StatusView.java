@@ -224,6 +224,7 @@ public final class StatusView {
         String warning = divergence == null ? node.warning() : divergence;
         String release = state instanceof ReleasedState released ? released.warning() : null;
         warning = joined(warning, release);
+        warning = joined(warning, state.overload().warning(now));
         ApplyGate gate = state.gate();
         warning = joined(warning, gate == null ? null : gate.warning());
         DivergenceDetector detector = state.detector();

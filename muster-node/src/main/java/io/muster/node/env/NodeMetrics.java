@@ -24,6 +24,7 @@ public final class NodeMetrics {
     private final LongAdder readFailures = new LongAdder();
     private final LongAdder divergences = new LongAdder();
     private final LongAdder divergenceRepairs = new LongAdder();
+    private final LongAdder overloadRefusals = new LongAdder();
     private final LongAdder stops = new LongAdder();
     private final LongAdder elections = new LongAdder();
     private final LongAdder leaderChanges = new LongAdder();
@@ -116,6 +117,11 @@ public final class NodeMetrics {
         readFailures.increment();
     }
 
+    /** Counts a write that this node has refused as an overloaded leader. */
+    public void overloadRefused() {
+        overloadRefusals.increment();
+    }
+
     public void diverged() {
         divergences.increment();
     }
@@ -180,6 +186,7 @@ public final class NodeMetrics {
                 "muster_read_total{consistency=\"" + level.name().toLowerCase(Locale.ROOT) + "\"}", count.sum()));
         values.put("muster_read_lease_fallback_total", leaseFallbacks.sum());
         values.put("muster_read_failures_total", readFailures.sum());
+        values.put("muster_overload_refused_total", overloadRefusals.sum());
         values.put("muster_divergences_total", divergences.sum());
         values.put("muster_divergence_repairs_total", divergenceRepairs.sum());
         values.put("muster_apply_stops_total", stops.sum());

@@ -73,12 +73,12 @@ final class ApplyHandoff {
      * iteration. A follower wakes the thread at most once per tick, unless a read or a subscriber is waiting or many
      * entries are unapplied.
      *
-     * <p>If reads are waiting or many entries are unapplied, the thread is also told to report its progress
+     * <p>If reads or queued writes are waiting or many entries are unapplied, the thread is also told to report its progress
      * immediately.
      */
-    void finish(boolean leads, boolean readsWait, Status status) {
+    void finish(boolean leads, boolean callsWait, Status status) {
         release(lookahead == null ? Long.MAX_VALUE : lookahead.cleared(status));
-        boolean awaited = readsWait || status.backlog().applying() > APPLYING_MIN;
+        boolean awaited = callsWait || status.backlog().applying() > APPLYING_MIN;
         group.state().awaited(awaited);
         long tick = outlets.tick();
         if (sleeping != null

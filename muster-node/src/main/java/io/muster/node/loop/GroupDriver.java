@@ -23,6 +23,7 @@ import io.muster.node.write.CommandCompatibility;
 import io.muster.node.write.ForwardedWriteReplies;
 import io.muster.node.write.ProposalBatcher;
 import io.muster.node.write.SessionOpener;
+import io.muster.node.write.WriteQueue;
 import io.muster.node.write.WriteRouter;
 import io.muster.raft.Effect;
 import io.muster.raft.Effects;
@@ -56,6 +57,7 @@ public final class GroupDriver {
     private final GroupOutlets outlets;
     private final ReplicaPlacement placement;
     private final ProposalBatcher proposals;
+    private final WriteQueue queue;
     private final WriteRouter calls;
     private final ForwardedWrites forwarded;
     private final WriteOutcomes outcomes;
@@ -97,6 +99,7 @@ public final class GroupDriver {
         this.timeOf = outlets::timeOf;
 
         this.proposals = new ProposalBatcher(this::stamp, this::step);
+        this.queue = new WriteQueue(groupContext.node(), groupContext.state(), proposals::waiting);
         this.coordinator = new MembershipCoordinator(
                 groupContext.id(),
                 groupContext.node(),
@@ -116,7 +119,7 @@ public final class GroupDriver {
         this.calls = new WriteRouter(
                 groupContext.id(),
                 groupContext.node(),
-                proposals,
+                new WriteRouter.LocalLog(queue, proposals),
                 sessionOpener,
                 coordinator.placement(),
                 versions,
@@ -133,7 +136,7 @@ public final class GroupDriver {
                 () -> replica.members(),
                 () -> placement.mayVote(replica));
         this.leadership = new LeadershipTracker(groupContext, coordinator.placement());
-        this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, answers);
+        this.forwarded = new ForwardedWrites(leadership, coordinator, proposals, queue, answers);
         open(groupContext.restored());
         placement.start();
     }
@@ -275,7 +278,11 @@ public final class GroupDriver {
         if (kind == EntryKind.COMMAND && groupContext.setsTimeBack()) {
             marked = Envelope.settingTime(marked);
         }
-        return Envelope.stamp(marked, groupContext.leaderMillis());
+        Payload stamped = Envelope.stamp(marked, groupContext.leaderMillis());
+        queue.onProposed(
+                stamped.size(),
+                kind == EntryKind.COMMAND && Envelope.isBulk(marked) ? Envelope.commandCount(stamped) : 1);
+        return stamped;
     }
 
     private void reading(long index) {
@@ -289,6 +296,7 @@ public final class GroupDriver {
         }
         changed = true;
         Abandonment.endCalls(groupContext.node(), snapshot(), calls, reads, now);
+        queue.tick(now);
         calls.tick(now);
         reads.tick(now);
         coordinator.tick(snapshot().status(), now);
@@ -400,6 +408,7 @@ public final class GroupDriver {
         while (more) {
             proposals.updatePause(now, leadership.leads());
             calls.retryUnblocked(now);
+            queue.release(now);
             proposals.flush(replica.isSyncing(), outlets.tick());
             voids.onAppended();
             reads.sendRequests(now);
@@ -416,7 +425,10 @@ public final class GroupDriver {
             changed = false;
             publish();
         }
-        handoff.finish(leadership.leads(), reads.awaitsState(), snapshot().status());
+        handoff.finish(
+                leadership.leads(),
+                reads.awaitsState() || queue.hasWaiting(),
+                snapshot().status());
         busy = false;
     }
 
@@ -425,7 +437,11 @@ public final class GroupDriver {
      * earlier.
      */
     long due() {
-        return calls.waits() || reads.hasPending() || proposals.batched() > 0 || handoff.hasDeferredEntries()
+        return calls.waits()
+                        || queue.needsTicks()
+                        || reads.hasPending()
+                        || proposals.batched() > 0
+                        || handoff.hasDeferredEntries()
                 ? steps.given() + 1
                 : replica.due();
     }
@@ -442,7 +458,10 @@ public final class GroupDriver {
                     outlets.send(send.message());
                 }
             }
-            case Effect.Apply apply -> handoff.add(apply.entries(), proposals.taken(apply.entries(), lost));
+            case Effect.Apply apply -> {
+                handoff.add(apply.entries(), proposals.taken(apply.entries(), lost));
+                queue.onCommitted(apply.entries(), now);
+            }
             case Effect.Fetch fetch ->
                 outlets.log()
                         .offer(new LogTask.Fetch(
@@ -470,6 +489,9 @@ public final class GroupDriver {
         sent.onAnnounce(next);
         leadership.onAnnounce(next);
         placement.onAnnounce(next, now);
+        if (!leadership.leads()) {
+            queue.releaseAll(now);
+        }
         reads.leaderIs(next.leader(), now);
     }
 

@@ -199,7 +199,7 @@ public final class Applier implements Duty {
         DivergenceDetector detector = state.detector();
         int count = detector == null ? entries.size() : detector.untilRound(entries);
         int allowed = state.admitted(entries.subList(0, StateReplay.endOfBatch(entries, 0)));
-        count = Math.min(count, allowed);
+        count = Math.min(Math.min(count, allowed), state.cost().batchLimit());
         if (gate == null || allowed == 0) {
             return count;
         }

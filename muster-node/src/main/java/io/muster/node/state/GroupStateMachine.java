@@ -51,6 +51,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private final CommandHandler handler;
     private final StateLoader loader;
     private final NoticeHub notices;
+    private final ApplyCost cost;
+    private final OverloadReport overload;
     // The messages that the commands of the current batch have published for subscribers. Applier thread only.
     private final List<NoticeHub.Notice> published = new ArrayList<>();
     // The application's state with the client sessions. Restoring a snapshot replaces it.
@@ -93,6 +95,8 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         this.notices = notices;
         this.group = group;
         this.handler = handler;
+        this.cost = new ApplyCost(handler, notices.environment()::nanoTime);
+        this.overload = new OverloadReport(group, cost);
         this.loader = new StateLoader(group, handler, release);
         this.state = loader.blank();
         this.digest = new Digest(0, state.digest());
@@ -192,6 +196,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         }
         WriteFailedException rejected = null;
         int end = from;
+        cost.beginBatch();
         for (; end < to; end++) {
             onProgress.run();
             Entry entry = entries.get(end);
@@ -205,6 +210,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
             }
             results[end] = applyEntry(entry);
         }
+        cost.endBatch();
         if (gate != null) {
             gate.endBatch(end - from, state.releases().runsActiveRelease());
         }
@@ -226,6 +232,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
         if (gate != null) {
             gate.endEntry();
         }
+        cost.onApplied(entry, state.hasAppliedBulk());
         // Clears the interrupt flag. Batches differ between replicas, so no command may see one left by another.
         Thread.interrupted();
         last = entry.id();
@@ -297,6 +304,14 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
 
     public ApplyTracer tracer() {
         return tracer;
+    }
+
+    public ApplyCost cost() {
+        return cost;
+    }
+
+    public OverloadReport overload() {
+        return overload;
     }
 
     public ReplicatedState state() {

@@ -12,18 +12,40 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
  *
  * <p>Readers do not join the queue of the underlying lock. In that queue each thread wakes the next, so one starved
  * virtual thread would stop the applier and all readers behind it. Instead, the applier wakes every waiting reader
- * itself.
+ * itself. A busy applier would take the lock again before they run, so it briefly waits for one that is overdue.
  */
 final class StateLock {
+    private static final long OVERDUE_NANOS = 20_000_000;
+
+    /** The applier gives a reader this fraction of the time that the reader has waited, up to {@code OVERDUE_NANOS}. */
+    private static final int WAIT_PER_PAUSE = 16;
+
+    private static final long POLL_NANOS = 50_000;
+
     private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock();
     private final Queue<Waiting> readers = new ConcurrentLinkedQueue<>();
 
+    /** The readers that the last writer has woken after a long wait. */
+    private final Queue<Waiting> overdue = new ConcurrentLinkedQueue<>();
+
     private static final class Waiting {
+        final long since;
+        volatile long pauseEnd;
+        volatile boolean ran;
         final Thread thread = Thread.currentThread();
         volatile boolean dequeued;
+
+        Waiting(long since) {
+            this.since = since;
+        }
     }
 
     void lockWrite() {
+        for (Waiting reader = overdue.poll(); reader != null; reader = overdue.poll()) {
+            while (!reader.ran && reader.pauseEnd - System.nanoTime() > 0) {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
         lock.writeLock().lock();
     }
 
@@ -35,6 +57,11 @@ final class StateLock {
     void unlockWrite() {
         lock.writeLock().unlock();
         for (Waiting reader = readers.poll(); reader != null; reader = readers.poll()) {
+            long now = System.nanoTime();
+            if (now - reader.since > OVERDUE_NANOS) {
+                reader.pauseEnd = now + Math.min(OVERDUE_NANOS, (now - reader.since) / WAIT_PER_PAUSE);
+                overdue.add(reader);
+            }
             reader.dequeued = true;
             LockSupport.unpark(reader.thread);
         }
@@ -58,7 +85,7 @@ final class StateLock {
         }
         long deadline = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = deadline - System.nanoTime()) {
-            Waiting self = new Waiting();
+            Waiting self = new Waiting(deadline - nanos);
             readers.add(self);
             try {
                 if (enter()) {
@@ -74,6 +101,7 @@ final class StateLock {
                     return true;
                 }
             } finally {
+                self.ran = true;
                 // A search in vain would pass all readers that wait for the next batch.
                 if (!self.dequeued) {
                     readers.remove(self);

@@ -124,7 +124,7 @@ public final class ForwardedWriteReplies {
         refuse(call, said);
     }
 
-    private void refuse(RemoteCall call, MusterException refusal) {
+    public void refuse(RemoteCall call, MusterException refusal) {
         refuse(call, RefusalCode.of(refusal), refusal.getMessage());
     }
 

@@ -68,8 +68,8 @@ public final class ProposalBatcher implements OpenBatch {
      */
     void propose(Waiter waiter, EntryKind kind, byte[] envelope) {
 
-        batch.add(new Proposal(++tokens, kind, stamp.apply(kind, envelope)));
         asked.addLast(waiter);
+        batch.add(new Proposal(++tokens, kind, stamp.apply(kind, envelope)));
 
         batchBytes += envelope.length;
         if (batch.size() >= BATCH_ENTRIES || batchBytes >= BATCH_BYTES) {

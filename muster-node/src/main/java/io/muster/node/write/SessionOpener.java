@@ -2,6 +2,7 @@ package io.muster.node.write;
 
 import io.muster.CommandId;
 import io.muster.MusterException;
+import io.muster.OverloadedException;
 import io.muster.apply.Envelope;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.CallFuture;
@@ -68,12 +69,28 @@ public final class SessionOpener {
         if (session.state == NodeSession.State.GONE && call.ownId && !call.ambiguous) {
             session = rebind(call);
         }
+        open(session, calls, now);
+        // A call of an expired session is sent too, so that the replicas decide its outcome.
+        return session.state == NodeSession.State.OPEN || session.state == NodeSession.State.GONE;
+    }
+
+    private void open(NodeSession session, WriteRouter calls, long now) {
         if (session.state == NodeSession.State.NEW) {
             session.state = NodeSession.State.OPENING;
             calls.start(opening(session, now), now);
         }
-        // A call of an expired session is sent too, so that the replicas decide its outcome.
-        return session.state == NodeSession.State.OPEN || session.state == NodeSession.State.GONE;
+    }
+
+    /** Opens the session of the ids that refusals carry, so that any node can retry with them. */
+    void openSpare(WriteRouter calls, long now) {
+        NodeSession spare = sessions.spare();
+        if (spare != null) {
+            open(spare, calls, now);
+        }
+    }
+
+    OverloadedException exchangeId(WriteCall call, OverloadedException refusal, long now) {
+        return sessions.exchangeId(call.session, call.id, refusal, timeout, now);
     }
 
     private WriteCall opening(NodeSession session, long now) {

@@ -6,6 +6,7 @@ import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NoQuorumException;
 import io.muster.NotLeaderException;
+import io.muster.OverloadedException;
 import io.muster.SessionExpiredException;
 import io.muster.apply.Applied;
 import io.muster.duty.ConfinedTo;
@@ -44,8 +45,12 @@ public final class WriteRouter {
     private static final ExponentialBackoff PAUSE =
             ExponentialBackoff.doubling(Duration.ofMillis(10), Duration.ofMillis(80));
 
+    /** The way into the log while this node leads. */
+    public record LocalLog(WriteQueue queue, ProposalBatcher proposals) {}
+
     private final int group;
     private final NodePorts node;
+    private final WriteQueue queue;
     private final ProposalBatcher proposals;
     private final LeaderPlacement placement;
     private final SessionOpener sessions;
@@ -62,9 +67,8 @@ public final class WriteRouter {
     private final List<WriteCall> outstanding = new ArrayList<>();
     private final TreeMap<Long, WriteCall> waiting = new TreeMap<>();
     private final Map<Long, WriteCall> remote = new HashMap<>();
-    // The forwarded call that opens this node's session, or null.
-    private @Nullable WriteCall opening;
-    private long openingSentAt;
+    // When each forwarded call that opens one of this node's sessions was sent, by its token.
+    private final TreeMap<Long, Long> openingsSent = new TreeMap<>();
 
     /**
      * Creates the component that sends this node's writes to one group's leader and retries them.
@@ -75,14 +79,15 @@ public final class WriteRouter {
     public WriteRouter(
             int group,
             NodePorts node,
-            ProposalBatcher proposals,
+            LocalLog log,
             SessionOpener sessions,
             LeaderPlacement placement,
             CommandCompatibility compatibility,
             long seed) {
         this.group = group;
         this.node = node;
-        this.proposals = proposals;
+        this.queue = log.queue;
+        this.proposals = log.proposals;
         this.placement = placement;
         this.sessions = sessions;
         this.compatibility = compatibility;
@@ -130,6 +135,8 @@ public final class WriteRouter {
         }
         if (call.kind == EntryKind.COMMAND && !sessions.ready(call, this, now)) {
             waiting.put(call.order, call);
+        } else if (leading && call.kind == EntryKind.COMMAND && !queue.admits(now)) {
+            enqueue(call, now);
         } else if (leading) {
             propose(call, now);
         } else if (leader == 0) {
@@ -140,6 +147,30 @@ public final class WriteRouter {
             fail(call, failures.finalFailure(call), now);
         } else {
             send(call, now);
+        }
+    }
+
+    private void enqueue(WriteCall call, long now) {
+        queue.add(
+                new QueuedWrite(
+                        call.id,
+                        Payload.wrap(call.envelope),
+                        call.deadline,
+                        at -> proceed(call, at),
+                        (refusal, at) -> refused(call, refusal, at)),
+                now);
+    }
+
+    /** Proposes a write whose turn has come, unless it must now follow an earlier one or go to another leader. */
+    private void proceed(WriteCall call, long now) {
+        if (call.settled()) {
+            return;
+        }
+        if (leading && (waiting.isEmpty() || waiting.firstKey() > call.order)) {
+            propose(call, now);
+        } else {
+            hold(call, now);
+            woken = true;
         }
     }
 
@@ -182,8 +213,7 @@ public final class WriteRouter {
             call.peer = leader;
             remote.put(token, call);
             if (call.kind == EntryKind.SESSION && call.session != null) {
-                opening = call;
-                openingSentAt = now;
+                openingsSent.put(token, now);
             }
         } else {
             call.refusal =
@@ -389,6 +419,7 @@ public final class WriteRouter {
             outstanding.removeLast();
         }
         sessions.tick(now);
+        sessions.openSpare(this, now);
         resendOpening(now);
         retry(now);
     }
@@ -408,13 +439,11 @@ public final class WriteRouter {
      * all writes wait for the session, so a dropped reply would otherwise block writes indefinitely.
      */
     private void resendOpening(long now) {
-        WriteCall call = opening;
-        if (call == null || now - openingSentAt < election.toNanos()) {
-            return;
-        }
-        opening = null;
-        if (remote.remove(call.token, call)) {
-            lost(call, now);
+        while (!openingsSent.isEmpty() && now - openingsSent.firstEntry().getValue() >= election.toNanos()) {
+            WriteCall call = remote.remove(openingsSent.pollFirstEntry().getKey());
+            if (call != null) {
+                lost(call, now);
+            }
         }
     }
 
@@ -423,7 +452,7 @@ public final class WriteRouter {
      * deadlines.
      */
     public boolean waits() {
-        return !outstanding.isEmpty() || !waiting.isEmpty() || opening != null;
+        return !outstanding.isEmpty() || !waiting.isEmpty() || !openingsSent.isEmpty();
     }
 
     /** Cancels the retry delay of every queued write, so that the event loop retries the writes immediately. */
@@ -470,7 +499,10 @@ public final class WriteRouter {
 
     private void fail(WriteCall call, MusterException failure, long now) {
         waiting.remove(call.order);
-        if (call.fail(failure)) {
+        if (call.unnamed && failure instanceof OverloadedException refusal && !call.settled()) {
+            call.fail(sessions.exchangeId(call, refusal, now));
+            node.metrics().failed(failure.outcome());
+        } else if (call.fail(failure)) {
             sessions.failed(call, failure, now);
             node.metrics().failed(failure.outcome());
         }

@@ -27,6 +27,7 @@ import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.Numbered;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.membership.MembershipCoordinator;
+import io.muster.node.state.GroupStateMachine;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
@@ -53,7 +54,9 @@ class WriteRouterTest {
         WriteRouter calls = new WriteRouter(
                 0,
                 node,
-                proposals,
+                new WriteRouter.LocalLog(
+                        new WriteQueue(node, new GroupStateMachine("g", new Numbered()), proposals::waiting),
+                        proposals),
                 sessions,
                 coordinator.placement(),
                 new CommandCompatibility(

@@ -1,6 +1,7 @@
 package io.muster.service.internal;
 
 import io.muster.ApplyContext;
+import io.muster.apply.Urgency;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,5 +33,10 @@ public interface ServiceLogic<C, R> {
      */
     default int level(C command) {
         return 1;
+    }
+
+    /** Returns whether a command goes first under overload. It may read only the command. */
+    default Urgency urgency(C command) {
+        return Urgency.ORDINARY;
     }
 }

@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.apply.LeadingHandler;
+import io.muster.apply.Urgency;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R> implements CommandHandler, LeadingHandler {
+public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, Urgency.Source {
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
@@ -186,6 +187,15 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler 
     @Override
     public boolean hasApplied(int number) {
         return (number & 0x7f) <= Math.max(1, publishedLevel);
+    }
+
+    @Override
+    public Urgency urgency(byte[] command) {
+        try {
+            return logic.urgency(decode(command));
+        } catch (MalformedValueException | CommandRejectedException e) {
+            return Urgency.ORDINARY;
+        }
     }
 
     @Override

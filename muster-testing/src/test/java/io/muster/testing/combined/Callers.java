@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Writes, reads and subscribes through all nodes, and gives every answer to the {@link History}. */
@@ -118,7 +119,23 @@ final class Callers {
         });
     }
 
+    /** Starts a write of a peak. {@code onEnd} gets its failure, or null. */
+    void writeInPeak(String id, long write, WriteOptions options, Consumer<MusterException> onEnd) {
+        int least = options.commandId() == null ? run.history.length() + 1 : 0;
+        submit(id, write, options, least, () -> onEnd.accept(null), onEnd);
+    }
+
     private void submit(String id, long write, WriteOptions options, int least, Runnable onSuccess) {
+        submit(id, write, options, least, onSuccess, failure -> {});
+    }
+
+    private void submit(
+            String id,
+            long write,
+            WriteOptions options,
+            int least,
+            Runnable onSuccess,
+            Consumer<MusterException> onFailure) {
         long began = run.agenda.now();
         boolean ordinary = least > 0 && !WriteFaults.isRisky(write) && !Ledger.isNew(write);
         Group group = cluster.node(id).group(Cluster.GROUP).in(session);
@@ -144,6 +161,9 @@ final class Callers {
                 onSuccess.run();
             } else if (failure.outcome() == Outcome.DEFINITE) {
                 run.history.onDefiniteFailure(write, failure.getMessage());
+            }
+            if (failure != null) {
+                onFailure.accept(failure);
             }
             if (ordinary) {
                 onOrdinaryWrite(id, began, failure);

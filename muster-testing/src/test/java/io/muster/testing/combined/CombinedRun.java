@@ -36,6 +36,7 @@ final class CombinedRun implements AutoCloseable {
     final Operator operator;
     final SecondGroup second;
     final Rewinds rewinds;
+    final LoadPeaks peaks;
 
     /** The number of precopies that the replicas have frozen. */
     long precopies;
@@ -63,6 +64,7 @@ final class CombinedRun implements AutoCloseable {
         operator = new Operator(this, dice.split());
         second = new SecondGroup(this, dice.split());
         rewinds = new Rewinds(this, dice.split());
+        peaks = new LoadPeaks(this, dice.split());
     }
 
     /** Runs the random rounds of the seed. */
@@ -70,6 +72,9 @@ final class CombinedRun implements AutoCloseable {
         open();
         for (int round = 0; round < setup.rounds; round++) {
             round(plan::drawRound);
+        }
+        if (peaks.isDrawn()) {
+            round(peaks::drawRound);
         }
     }
 

@@ -30,6 +30,7 @@ class CombinedRunTest {
             "switches",
             "canaries that fail their trial",
             "voided writes",
+            "refusals for overload",
             "risky writes that succeeded",
             "restarts by the probe",
             "progress without a member",

@@ -190,6 +190,12 @@ final class FaultPlan {
         });
     }
 
+    void changeLeaderOrRelease() {
+        act(
+                dice.any(List.of(Action.KILL, Action.PARTITION, Action.TRANSFER, Action.ROLLOUT, Action.REPLACE_ALL)),
+                cluster.leader());
+    }
+
     /** Carries out an action, preferably on the given node. */
     private void act(Action action, String preferred) {
         actedAt = run.agenda.now();

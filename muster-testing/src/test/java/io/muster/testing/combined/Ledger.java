@@ -161,6 +161,9 @@ final class Ledger implements CommandHandler, ApplicationCode, ApplicationCode.P
         if (effect == Effect.ERROR) {
             throw new StackOverflowError();
         }
+        if (LoadPeaks.isSlow(write) && !run.cluster.isStopping(node)) {
+            var unused = block(Effect.NEAR_LIMIT_IGNORING_INTERRUPTS, LoadPeaks.WRITE_MILLIS);
+        }
         if (effect == null || block(effect, run.writeFaults.millisOf(write, node))) {
             run.writeFaults.onReturned(write, this, context.index());
         } else {

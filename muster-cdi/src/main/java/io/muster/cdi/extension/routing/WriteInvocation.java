@@ -6,7 +6,9 @@ import io.muster.CommandTimeoutException;
 import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.Outcome;
+import io.muster.OverloadedException;
 import io.muster.WriteOptions;
+import io.muster.apply.RefusedIds;
 import io.muster.cdi.CallOptions;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -27,6 +29,10 @@ public final class WriteInvocation {
     private final String write;
     private final Duration timeout;
     private volatile @Nullable CommandId id;
+
+    /** The group that has allocated the id, if it can take the id back. */
+    private volatile @Nullable RefusedIds source;
+
     private volatile @Nullable CommandResult returned;
     /** Whether an attempt may have reached the log. No later failure is then definite. */
     private volatile boolean ambiguous;
@@ -72,7 +78,7 @@ public final class WriteInvocation {
                 block == null ? fallback : block.timeout().orElse(fallback));
     }
 
-    private void begin() {
+    private synchronized void begin() {
         if (open) {
             overlapped = true;
         }
@@ -113,6 +119,7 @@ public final class WriteInvocation {
         if (known == null) {
             known = group.newCommand();
             id = known;
+            source = group instanceof RefusedIds ids ? ids : null;
         }
         return new WriteOptions(timeout, known, key(), forward);
     }
@@ -168,6 +175,17 @@ public final class WriteInvocation {
                             + failure.getMessage(),
                     id);
         }
-        return failure;
+        return failure instanceof OverloadedException refusal ? withoutId(refusal) : failure;
+    }
+
+    /** Gives up an id that has reached no log, unless another attempt has begun with it. A retry gets a new one. */
+    private synchronized OverloadedException withoutId(OverloadedException refusal) {
+        CommandId used = id;
+        RefusedIds ids = source;
+        if (used == null || ids == null || open || ambiguous || overlapped) {
+            return refusal;
+        }
+        id = null;
+        return ids.exchangeId(used, refusal);
     }
 }

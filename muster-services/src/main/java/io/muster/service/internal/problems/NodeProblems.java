@@ -29,6 +29,7 @@ final class NodeProblems {
             Map.entry(NodeCodes.SWITCH_WAITS, ProblemKind.SWITCH_WAITING),
             Map.entry(NodeCodes.LASTING_STANDBY, ProblemKind.LASTING_STANDBY),
             Map.entry(NodeCodes.DISK_NEARLY_FULL, ProblemKind.BUDGET_FILLING),
+            Map.entry(NodeCodes.OVERLOADED, ProblemKind.OVERLOAD),
             Map.entry(NodeCodes.SNAPSHOTS_FAIL, ProblemKind.SNAPSHOT_FAILING),
             Map.entry(NodeCodes.CREDENTIALS_NOT_RELOADED, ProblemKind.CREDENTIALS_EXPIRING),
             Map.entry(NodeCodes.CERTIFICATE_EXPIRES, ProblemKind.CREDENTIALS_EXPIRING),
@@ -145,6 +146,7 @@ final class NodeProblems {
                 boolean ofGroup = kind == ProblemKind.FORK
                         || kind == ProblemKind.SWITCH_WAITING
                         || kind == ProblemKind.LASTING_STANDBY
+                        || kind == ProblemKind.OVERLOAD
                         || kind == ProblemKind.SNAPSHOT_FAILING;
                 found.add(kind.onNode(group.nodeId(), ofGroup ? group.group() : "", message));
             }

@@ -17,6 +17,7 @@ public enum ProblemKind {
     WRONG_CLOCK("Wrong clock", true),
     LASTING_STANDBY("Lasting standby", false),
     BUDGET_FILLING("Budget filling", false),
+    OVERLOAD("Overload", false),
     SNAPSHOT_FAILING("Snapshot failing", false),
     BACKUP_FAILING("Backup failing", false),
     CREDENTIALS_EXPIRING("Credentials expiring", false),

@@ -76,7 +76,9 @@ final class LockRequests {
                 Thread.interrupted();
                 throw new InterruptedException(e.getMessage());
             } catch (MusterException e) {
-                boolean hopeless = !e.retryable() || e instanceof OverloadedException || stopping;
+                // A write has a shorter timeout than a long wait, so its refusal need not end that wait.
+                boolean waits = e.commandId().isPresent() && group.node().config().limits().waits();
+                boolean hopeless = !e.retryable() || (e instanceof OverloadedException && !waits) || stopping;
                 if (hopeless || Waits.left(host, request.answerBy()).compareTo(RETRY_AFTER) <= 0) {
                     throw e;
                 }

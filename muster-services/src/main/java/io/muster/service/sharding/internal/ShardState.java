@@ -2,6 +2,7 @@ package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
 import io.muster.apply.ReleasedKeys;
+import io.muster.apply.Urgency;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
@@ -525,5 +526,14 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 attempts.remove(part.name() + "/" + work);
             }
         }
+    }
+
+    /** Callers and other shards bring new work. All else is written by the shard's leader, or by a backup. */
+    @Override
+    public Urgency urgency(ShardCommand command) {
+        boolean newWork = command instanceof ShardCommand.Run run
+                ? run.token() == 0
+                : command instanceof ShardCommand.Relay || command instanceof ShardCommand.RelayPiece;
+        return newWork ? Urgency.ORDINARY : Urgency.URGENT;
     }
 }

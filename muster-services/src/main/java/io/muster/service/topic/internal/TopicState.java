@@ -1,6 +1,7 @@
 package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
+import io.muster.apply.Urgency;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
@@ -325,5 +326,11 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         state.jumps.remove(name);
         state.topics.remove(name);
         return TopicReply.DONE;
+    }
+
+    @Override
+    public Urgency urgency(TopicCommand command) {
+        boolean freesSpace = command instanceof TopicCommand.Commit || command instanceof TopicCommand.Tick;
+        return freesSpace ? Urgency.URGENT : Urgency.ORDINARY;
     }
 }

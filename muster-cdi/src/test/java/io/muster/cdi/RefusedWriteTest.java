@@ -1,0 +1,58 @@
+package io.muster.cdi;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.muster.CommandId;
+import io.muster.OverloadedException;
+import io.muster.testing.scale.Timeouts;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class RefusedWriteTest {
+    private static final Semaphore GATE = new Semaphore(0);
+
+    @Replicated
+    public static class Counter {
+        private int total;
+
+        @Write
+        public CompletionStage<Integer> addSlowly() {
+            GATE.acquireUninterruptibly();
+            return CompletableFuture.completedStage(++total);
+        }
+
+        @Write
+        public int add() {
+            return ++total;
+        }
+    }
+
+    @Test
+    void aRefusalGivesUpItsIdAndARetryWithTheNewOneRunsOnce() {
+        Map<String, String> keys = Map.of("muster.limits.queue", "1", "muster.limits.when-full", "refuse");
+        try (Container container = Container.with(keys, Counter.class)) {
+            container.get(Leadership.class).awaitLeader(Timeouts.seconds(30));
+            Counter counter = container.get(Counter.class);
+            CompletionStage<Integer> first = counter.addSlowly();
+            CommandId id;
+            try {
+                id = assertThrows(OverloadedException.class, counter::add)
+                        .commandId()
+                        .orElseThrow();
+            } finally {
+                GATE.release();
+            }
+            assertEquals(1, first.toCompletableFuture().join());
+
+            assertEquals(2, CallOptions.retry(id).call(counter::add));
+            assertEquals(2, CallOptions.retry(id).call(counter::add));
+            assertEquals(1, id.sequence(), "the first id of the spare session");
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.muster.node.write;
+
+import io.muster.OverloadedException;
+import io.muster.apply.Envelope;
+import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.Urgency;
+import io.muster.duty.ConfinedTo;
+import io.muster.node.call.RefusalCode;
+import io.muster.node.peer.NodePorts;
+import io.muster.node.state.GroupStateMachine;
+import io.muster.raft.Entry;
+import io.muster.raft.Payload;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a leader's writes wait in front of the log, where they delay no read and can still be refused.
+ *
+ * <p>The log takes what fits into the {@link ApplyWindow} and the {@link StorageWindow}, and all urgent commands. The
+ * others wait in order. A write is refused as soon as it is known to miss its deadline.
+ */
+@ConfinedTo("loop")
+public final class WriteQueue {
+    private static final int FORWARDED_MAX = 65_536;
+
+    /** The longest wait in a standing queue with {@code muster.limits.when-full=refuse}. */
+    private static final long SHORT_WAIT_NANOS = 500_000_000;
+
+    private static final long RETRY_NANOS_MIN = 100_000_000;
+
+    /** The time for an answer to reach its caller is an eighth of the timeout, up to this. */
+    private static final long MARGIN_NANOS_MAX = 250_000_000;
+
+    private record Waiting(
+            QueuedWrite write, @Nullable Object subject, long since) {
+        long margin() {
+            return Math.clamp((write.deadline() - since) / 8, 0, MARGIN_NANOS_MAX);
+        }
+    }
+
+    private final NodePorts node;
+    private final GroupStateMachine state;
+    private final IntSupplier proposals;
+    private final ApplyWindow applying;
+    private final StorageWindow storing;
+    private final QueuePace pace = new QueuePace();
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final Map<Object, Integer> subjects = new HashMap<>();
+    private long committedIndex;
+    private long forwardedBytes;
+    private long updatedAt;
+    private boolean refused;
+    private boolean reported;
+
+    /** Creates the queue of a group. {@code proposals} counts the proposals that are not committed yet. */
+    public WriteQueue(NodePorts node, GroupStateMachine state, IntSupplier proposals) {
+        this.node = node;
+        this.state = state;
+        this.proposals = proposals;
+        this.applying = new ApplyWindow(() -> committedIndex + proposals.getAsInt(), state.cost()::nanos);
+        this.storing = new StorageWindow(node.config().timing().electionTimeout());
+    }
+
+    /** Returns whether a new command may be proposed at once. Otherwise it must be passed to {@link #add}. */
+    public boolean admits(long now) {
+        if (now != updatedAt) {
+            update(now);
+        }
+        return waiting.isEmpty() && pace.nanos() == 0 && !isLogFull(now);
+    }
+
+    private void update(long now) {
+        updatedAt = now;
+        long applied = state.applied();
+        // A snapshot moves the state without any committed entries.
+        committedIndex = Math.max(committedIndex, applied);
+        applying.update(applied, now);
+        if (!waiting.isEmpty()) {
+            pace.onPressure(applying.applied(), now);
+        } else if (applying.openEntries() == 0) {
+            pace.reset();
+        }
+        pace.update(applying.applied(), now);
+    }
+
+    private boolean isLogFull(long now) {
+        return applying.awaitsStep() || isSaturated(now);
+    }
+
+    private boolean isSaturated(long now) {
+        return applying.isFull(storing.commitNanos()) || storing.isFull(now);
+    }
+
+    /** Lets a write proceed, wait or fail. */
+    public void add(QueuedWrite write, long now) {
+        Urgency urgency = urgencyOf(write.envelope());
+        Waiting next = new Waiting(write, urgency.subject(), now);
+        long finish = now + (applying.openEntries() + waiting.size() + 1) * pace.nanos();
+        if (urgency.urgent() && (next.subject == null || !subjects.containsKey(next.subject))) {
+            write.proceed().accept(now);
+        } else if (pace.nanos() > 0 && write.deadline() - finish < 2 * next.margin()) {
+            refuse(write, RefusalCode.DEADLINE_PHRASE, now);
+        } else if (!node.config().limits().waits() && waiting.size() * pace.nanos() > SHORT_WAIT_NANOS) {
+            refuse(write, "the leader's queue of writes (muster.limits.when-full=refuse)", now);
+        } else if (write.id() == null && hasNoRoomForForwarded()) {
+            refuse(write, "the leader's queue of forwarded writes (muster.limits.inflight-bytes)", now);
+        } else if (waiting.isEmpty() && !isLogFull(now)) {
+            write.proceed().accept(now);
+        } else {
+            waiting.add(next);
+            count(next, 1);
+        }
+    }
+
+    private boolean hasNoRoomForForwarded() {
+        return waiting.size() >= FORWARDED_MAX + node.config().limits().queue()
+                || forwardedBytes >= node.config().limits().inflightBytes();
+    }
+
+    private Urgency urgencyOf(Payload envelope) {
+        try {
+            return state.handler() instanceof Urgency.Source source && !Envelope.isBulk(envelope)
+                    ? source.urgency(Envelope.commands(envelope.toArray()).getFirst())
+                    : Urgency.ORDINARY;
+        } catch (MalformedEnvelopeException e) {
+            // It is rejected when it proceeds.
+            return Urgency.ORDINARY;
+        }
+    }
+
+    private void count(Waiting each, int sign) {
+        forwardedBytes += (long) sign * each.write.forwardedBytes();
+        if (each.subject != null) {
+            subjects.merge(each.subject, sign, Integer::sum);
+            subjects.remove(each.subject, 0);
+        }
+    }
+
+    /** Records a proposal, which {@code proposals} already counts. */
+    public void onProposed(int bytes, int commandCount) {
+        applying.onProposed(commandCount);
+        storing.onProposed(bytes + Entry.OVERHEAD);
+    }
+
+    /** Records entries that are committed and on this node's disk. */
+    public void onCommitted(List<Entry> entries, long now) {
+        committedIndex = entries.getLast().index();
+        storing.onCommitted(Entry.bytes(entries), now);
+    }
+
+    /** Lets the writes proceed for which the log has room. */
+    public void release(long now) {
+        update(now);
+        if (proposals.getAsInt() == 0) {
+            storing.measure(false, now);
+        }
+        while (!waiting.isEmpty() && !isLogFull(now)) {
+            Waiting next = waiting.remove();
+            count(next, -1);
+            if (isLate(next, now)) {
+                refuse(next.write, RefusalCode.DEADLINE_PHRASE, now);
+            } else {
+                next.write.proceed().accept(now);
+            }
+        }
+        if (!waiting.isEmpty() && !isSaturated(now)) {
+            // A window that is still growing says nothing about the group's capacity.
+            pace.reset();
+        }
+        applying.measure(now);
+        storing.measure(proposals.getAsInt() > 0, now);
+    }
+
+    /** Lets all writes proceed in their order, after this node has ceased to lead. */
+    public void releaseAll(long now) {
+        pace.reset();
+        for (int left = waiting.size(); left > 0; left--) {
+            Waiting next = waiting.remove();
+            count(next, -1);
+            next.write.proceed().accept(now);
+        }
+    }
+
+    /** Returns whether a write would miss its deadline even if it entered the log now. */
+    private boolean isLate(Waiting each, long now) {
+        long needed = pace.nanos() > 0
+                ? (applying.openEntries() + 1) * pace.nanos()
+                : Math.min(applying.openNanos(), ApplyWindow.WORK_NANOS);
+        return each.write.deadline() - now <= needed + each.margin();
+    }
+
+    /** Refuses the writes whose time has run out, and publishes the state of the queue. */
+    public void tick(long now) {
+        if (!needsTicks()) {
+            return;
+        }
+        update(now);
+        for (int left = waiting.size(); left > 0; left--) {
+            Waiting next = waiting.remove();
+            if (next.write.deadline() - now <= next.margin()) {
+                count(next, -1);
+                refuse(next.write, RefusalCode.DEADLINE_PHRASE, now);
+            } else {
+                waiting.add(next);
+            }
+        }
+        state.overload().record(waiting.isEmpty() ? 0 : now - waiting.getFirst().since, pace.nanos(), refused, now);
+        refused = false;
+        reported = !waiting.isEmpty() || pace.isRunning();
+    }
+
+    private void refuse(QueuedWrite write, String limit, long now) {
+        refused = true;
+        pace.onPressure(applying.applied(), now);
+        node.metrics().overloadRefused();
+        // By then the group has done the work that it has now.
+        long drained = Math.max(RETRY_NANOS_MIN, (applying.openEntries() + waiting.size()) * pace.nanos());
+        write.refuse().accept(new OverloadedException(limit, Duration.ofNanos(drained), write.id()), now);
+    }
+
+    public boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    public boolean needsTicks() {
+        return !waiting.isEmpty() || pace.isRunning() || reported;
+    }
+}
