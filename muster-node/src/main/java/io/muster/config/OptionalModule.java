@@ -20,7 +20,8 @@ enum OptionalModule {
             management.tokens-file management.jwt.keys management.jwt.issuer
             management.jwt.audience management.jwt.roles-claim=groups management.jwt.max-lifetime=24h
             alerts.webhook-url alerts.webhook-token alerts.events alerts.attempts=10 backup.target-timeout=1h
-            backup.cron backup.directory backup.keep=7 lease.ttl collections.max-bytes=128MiB
+            backup.cron backup.directory backup.keep=7 locks.release-at-close=false
+            lease.ttl collections.max-bytes=128MiB
             topics.max-bytes=128MiB scheduling.after-recovery=skip workflow.verify=false workflow.store=heap
             workflow.store-max-bytes workflow.when-full=evict workflow.max-activities=256 workflow.burst-activities=8
             workflow.engine=muster temporal.target shards=12

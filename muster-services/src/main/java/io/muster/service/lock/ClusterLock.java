@@ -11,7 +11,7 @@ public interface ClusterLock {
      *
      * @param wait the longest wait in the queue; even with zero the call waits for the cluster's first answer
      * @return the hold, which the caller must close
-     * @throws TimeoutException if others held the lock for the whole wait
+     * @throws TimeoutException if the lock was held for the whole wait; the message names the holders
      * @throws InterruptedException if the thread is interrupted
      * @throws io.muster.MusterException if the cluster did not answer, or a bound was reached
      */

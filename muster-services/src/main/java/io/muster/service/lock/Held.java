@@ -23,7 +23,8 @@ public interface Held extends AutoCloseable {
      * confirmation the node repeats the release in the background. Further calls have no effect.
      *
      * <p>If the permit was taken or is closed inside a JTA transaction or an SQL step, it is released only when that
-     * transaction has completed. Until then, the same transaction can take it again without waiting.
+     * transaction has completed. Until then, that transaction and its thread can take it again without waiting. With
+     * {@code muster.locks.release-at-close=true}, no transaction delays the release.
      *
      * <p>If the transaction was marked for rollback before its first use of a lock, the permit may be released at once,
      * because nothing can commit.

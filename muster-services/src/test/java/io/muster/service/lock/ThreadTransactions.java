@@ -6,6 +6,7 @@ import io.muster.service.internal.sql.Transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Transactions without a database, which belong to a thread as those of JTA do. */
 public final class ThreadTransactions implements Transactions {
@@ -21,6 +22,17 @@ public final class ThreadTransactions implements Transactions {
     public static Transaction open() {
         CURRENT.set(new Transaction());
         return CURRENT.get();
+    }
+
+    /** Runs work in a given transaction, or with null in none. */
+    static <T> T in(Transaction transaction, Supplier<T> work) {
+        Transaction suspended = CURRENT.get();
+        CURRENT.set(transaction);
+        try {
+            return work.get();
+        } finally {
+            CURRENT.set(suspended);
+        }
     }
 
     @Override

@@ -1,22 +1,36 @@
 package io.muster.service.lock;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.Host;
 import io.muster.ServiceException;
 import io.muster.service.Service;
 import io.muster.service.ServiceCluster;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.sql.Database;
 import io.muster.service.internal.sql.JdbcSteps;
 import io.muster.service.internal.sql.SqlSteps;
 import io.muster.service.lock.internal.LockService;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
+import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -25,6 +39,9 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class TransactionHoldsTest {
+    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final String SETTING = "muster.locks.release-at-close";
+
     @AutoClose
     private final ServiceCluster cluster = new ServiceCluster(1, Map.of(), ThreadTransactions::install, Service.LOCKS);
 
@@ -45,6 +62,21 @@ class TransactionHoldsTest {
         }
     }
 
+    private <T> T inOtherThread(Supplier<T> work) {
+        CompletableFuture<T> result = CompletableFuture.supplyAsync(
+                work, task -> cluster.on("n1").node().host().start("other", task));
+        cluster.sim().runFor(WAIT.multipliedBy(2));
+        return result.resultNow();
+    }
+
+    private static String timeout(ClusterLock which) {
+        return assertThrows(TimeoutException.class, () -> which.acquire(WAIT)).getMessage();
+    }
+
+    private static void assertMentions(String message, String... parts) {
+        assertTrue(Stream.of(parts).allMatch(message::contains), message);
+    }
+
     private boolean isHeld() {
         return cluster.on("n2").locks().holder("a").isPresent();
     }
@@ -55,12 +87,12 @@ class TransactionHoldsTest {
     }
 
     @Test
-    void onlyTheSameTransactionTakesAClosedLockAgain() {
+    void aTransactionTakesItsClosedLockAgainAndAnotherThreadDoesNot() {
         inTransaction(() -> {
             Held first = lock.tryAcquire().orElseThrow();
             first.close();
             assertTrue(isHeld());
-            inTransaction(() -> assertTrue(lock.tryAcquire().isEmpty()));
+            assertTrue(inOtherThread(lock::tryAcquire).isEmpty());
             try (Held again = lock.tryAcquire().orElseThrow()) {
                 first.close();
                 assertFalse(first.valid());
@@ -133,6 +165,7 @@ class TransactionHoldsTest {
             assertTrue(((LockService) locks).revoke("a", token));
             cluster.sim().runFor(ServiceCluster.TTL);
             assertTrue(use(lock) > token);
+            assertFalse(inOtherThread(() -> timeout(lock)).contains("token " + token));
         });
     }
 
@@ -152,5 +185,111 @@ class TransactionHoldsTest {
         });
 
         assertEquals(new SqlSteps.Committed(Bytes.EMPTY), result);
+    }
+
+    @Test
+    void anInnerTransactionGetsAClosedHoldWithOneWarning() {
+        List<String> warnings = new ArrayList<>();
+        Handler handler = new StreamHandler() {
+            @Override
+            public synchronized void publish(LogRecord line) {
+                if (line.getMessage().startsWith("MUSTER-0815")) {
+                    warnings.add(line.getMessage());
+                }
+            }
+        };
+        Logger logger = Logger.getLogger(Driver.LOG.getName());
+        logger.addHandler(handler);
+        try {
+            inTransaction(() -> {
+                long token = use(lock);
+                use(lock);
+                assertEquals(List.of(), warnings);
+                inTransaction(() -> assertEquals(token, use(lock)));
+                inTransaction(() -> assertEquals(token, use(lock)));
+                assertTrue(isHeld());
+            });
+            assertEquals(1, warnings.size());
+        } finally {
+            logger.removeHandler(handler);
+        }
+    }
+
+    @Test
+    void aThreadThatHasSuspendedItsTransactionGetsItsClosedHold() {
+        inTransaction(() -> {
+            assertEquals(use(lock), ThreadTransactions.in(null, () -> use(lock)));
+            assertTrue(isHeld());
+        });
+    }
+
+    @Test
+    void aClosedHoldFollowsItsTransactionToAnotherThread() {
+        try (var transaction = ThreadTransactions.open()) {
+            long token = use(lock);
+            assertEquals(token, inOtherThread(() -> ThreadTransactions.in(transaction, () -> use(lock))));
+            inTransaction(() -> assertTrue(lock.tryAcquire().isEmpty()));
+            assertEquals(token, use(lock));
+        }
+    }
+
+    @Test
+    void anInnerWriterDoesNotWaitForTheClosedReadHoldOfItsThread() {
+        inTransaction(() -> {
+            long reader = use(locks.readWriteLock("a").readLock());
+            inTransaction(() -> assertTrue(use(lock) > reader));
+        });
+    }
+
+    @Test
+    void aWaitingTransactionGetsThePermitThatItsWorkerCloses() {
+        ClusterLock pool = locks.semaphore("a", 2);
+        Host host = cluster.on("n1").node().host();
+        Set<Long> tokens = new HashSet<>();
+        long began = host.nanoTime();
+        inTransaction(() -> {
+            for (int i = 0; i < 6; i++) {
+                Held permit = assertDoesNotThrow(() -> pool.acquire(Duration.ofHours(1)));
+                tokens.add(permit.token());
+                host.start("worker", () -> {
+                    assertDoesNotThrow(() -> host.sleep(WAIT));
+                    permit.close();
+                });
+            }
+        });
+        assertEquals(2, Duration.ofNanos(host.nanoTime() - began).dividedBy(WAIT));
+        assertEquals(2, tokens.size());
+        cluster.sim().runFor(WAIT.multipliedBy(2));
+    }
+
+    @Test
+    void aTimeoutNamesTheHolder() {
+        inTransaction(() -> {
+            Held held = lock.tryAcquire().orElseThrow();
+            String where = "node 'n1' with token " + held.token();
+            assertMentions(timeout(lock), "the calling thread itself on " + where, "not reentrant");
+            String contended = inOtherThread(() -> timeout(lock));
+            assertTrue(contended.endsWith("thread '" + Thread.currentThread().getName() + "' on " + where), contended);
+            held.close();
+            assertMentions(inOtherThread(() -> timeout(lock)), "an open transaction on " + where, SETTING);
+            assertMentions(timeout(cluster.on("n2").locks().lock("a")), "held by " + where, SETTING);
+        });
+    }
+
+    @Test
+    void aTimeoutNamesOnlyTheFirstOfManyHolders() {
+        ClusterLock read = cluster.on("n2").locks().readWriteLock("a").readLock();
+        List<Held> readers =
+                Stream.generate(() -> read.tryAcquire().orElseThrow()).limit(7).toList();
+        assertMentions(timeout(lock), "node 'n2'", "and 2 more");
+        readers.forEach(Held::close);
+    }
+
+    @Test
+    void aSettingRestoresTheReleaseAtClose() {
+        try (var other = new ServiceCluster(1, Map.of(SETTING, "true"), ThreadTransactions::install, Service.LOCKS)) {
+            inTransaction(() -> assertTrue(use(other.on("n1").locks().lock("a"))
+                    < use(other.on("n2").locks().lock("a"))));
+        }
     }
 }

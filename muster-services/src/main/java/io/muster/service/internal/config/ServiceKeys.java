@@ -118,6 +118,10 @@ public final class ServiceKeys implements ModuleKeys {
             .byDefault("7")
             .describe("Number of backups that remain in the directory.");
 
+    public static final ConfigKey<Boolean> LOCKS_RELEASE_AT_CLOSE = KEYS.flag("muster.locks.release-at-close")
+            .byDefault("false")
+            .describe("Whether `close()` releases a lock at once, even inside a [transaction](locks.md#transactions).");
+
     public static final ConfigKey<Optional<Duration>> LEASE_TTL = KEYS.duration("muster.lease.ttl", "100ms", "366d")
             .optional("3 T")
             .describe("Time without a renewal after which a node loses its locks, singletons and schedules.");

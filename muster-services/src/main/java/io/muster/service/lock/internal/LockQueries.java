@@ -117,6 +117,15 @@ final class LockQueries {
         return Optional.ofNullable(status.read(Consistency.LINEARIZABLE, stored));
     }
 
+    /** Returns the holders of a stored name without a quorum; none if there is no answer. */
+    List<Holder> knownHolders(String stored) {
+        try {
+            return status.peek(stored).map(LockStatus::holders).orElse(List.of());
+        } catch (MusterException e) {
+            return List.of();
+        }
+    }
+
     /** Returns the first holder of each of the stored names that has one. */
     Map<String, Holder> holders(List<String> stored, Consistency level) {
         Map<String, Holder> found = new HashMap<>();

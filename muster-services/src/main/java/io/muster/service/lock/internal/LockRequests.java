@@ -38,7 +38,14 @@ final class LockRequests {
      * {@code answerBy}, even if the caller does not wait in the queue.
      */
     private record Request(
-            String name, int permits, boolean shared, boolean queue, long waitUntil, long answerBy, boolean election) {}
+            String name,
+            int permits,
+            boolean shared,
+            boolean queue,
+            long waitUntil,
+            long answerBy,
+            boolean election,
+            CompletableFuture<?> abandoned) {}
 
     LockRequests(ServiceGroup<CoordinationCommand, CoordinationReply> group, LockQueries queries, LeaseKeeper keeper) {
         this.group = group;
@@ -49,14 +56,17 @@ final class LockRequests {
 
     /** Takes part in an election. Returns the hold, or empty if others held the lock for the whole wait. */
     Optional<Hold> acquire(String name, int permits, Duration wait) throws InterruptedException {
-        return acquire(name, permits, false, wait, true);
+        return acquire(name, permits, false, wait, true, new CompletableFuture<>());
     }
 
-    Optional<Hold> acquire(String name, int permits, boolean shared, Duration wait) throws InterruptedException {
-        return acquire(name, permits, shared, wait, false);
+    /** Returns the hold, or empty once the wait has passed or {@code abandoned} has completed. */
+    Optional<Hold> acquire(String name, int permits, boolean shared, Duration wait, CompletableFuture<?> abandoned)
+            throws InterruptedException {
+        return acquire(name, permits, shared, wait, false, abandoned);
     }
 
-    private Optional<Hold> acquire(String name, int permits, boolean shared, Duration wait, boolean election)
+    private Optional<Hold> acquire(
+            String name, int permits, boolean shared, Duration wait, boolean election, CompletableFuture<?> abandoned)
             throws InterruptedException {
         Request request = new Request(
                 name,
@@ -65,7 +75,8 @@ final class LockRequests {
                 wait.isPositive(),
                 Waits.deadline(host, wait),
                 Waits.deadline(host, Waits.max(wait, group.options().timeout())),
-                election);
+                election,
+                abandoned);
         while (true) {
             host.sleep(Duration.ZERO);
             checkRunning();
@@ -169,12 +180,14 @@ final class LockRequests {
 
     /** Returns whether the claim was granted in time. */
     private boolean await(Request request, Hold hold) throws InterruptedException {
+        CompletableFuture<?> decided = CompletableFuture.anyOf(hold.granted(), request.abandoned());
         while (!request.election()
                 && Waits.left(host, request.waitUntil()).compareTo(BlockedCallers.EVERY) > 0
-                && !Waits.done(host, hold.granted(), BlockedCallers.EVERY)) {
+                && !Waits.done(host, decided, BlockedCallers.EVERY)) {
             queries.reportWait(request.name());
         }
-        if (!Waits.done(host, hold.granted(), Waits.left(host, request.waitUntil()))) {
+        if (!Waits.done(host, decided, Waits.left(host, request.waitUntil()))
+                || !hold.granted().isDone()) {
             return false;
         }
         if (hold.token() == 0 || !hold.valid()) {

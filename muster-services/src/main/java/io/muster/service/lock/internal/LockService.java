@@ -126,7 +126,8 @@ public final class LockService implements Locks {
             public Held acquire(Duration wait) throws InterruptedException, TimeoutException {
                 WorkflowThread.forbid("a lock");
                 return holds.acquire(stored, permits, shared, wait)
-                        .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait));
+                        .orElseThrow(() -> new TimeoutException("'" + name + "' was not free within " + wait + ". "
+                                + holds.describeHolders(stored, queries.knownHolders(stored))));
             }
 
             @Override

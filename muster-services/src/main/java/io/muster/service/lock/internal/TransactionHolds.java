@@ -1,12 +1,18 @@
 package io.muster.service.lock.internal;
 
+import io.muster.codes.ServiceCodes;
+import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.Waits;
+import io.muster.service.internal.config.ServiceKeys;
 import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.service.lock.Held;
+import io.muster.service.lock.Holder;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,43 +20,58 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps each hold until it is closed, and the transactions in which it was taken or closed have completed. The next
- * holder would otherwise read rows whose changes are not yet committed.
+ * holder would otherwise read rows whose changes are not yet committed. A closed hold never blocks such a transaction
+ * or its thread, which could not commit while it waits.
  *
  * <p>Thread-safe: this object's monitor guards the nested classes. It is never held during a call of the cluster or of
  * the transaction manager.
  */
 final class TransactionHolds {
+    private static final int HOLDERS_SHOWN = 5;
+
     private final ServiceGroup<?, ?> group;
     private final LockRequests requests;
     private final CurrentTransaction transaction;
     private final Map<Object, Scope> scopes = new ConcurrentHashMap<>();
+    private final Map<String, Collection<Grant>> byName = new ConcurrentHashMap<>();
+    private final AtomicBoolean warned = new AtomicBoolean();
+    private final boolean releasesAtClose;
 
     /** The grants that one transaction keeps. */
     private static final class Scope {
-        final Thread thread = Thread.currentThread();
-        final Map<String, Set<Grant>> byName = new LinkedHashMap<>();
+        final List<Grant> grants = new ArrayList<>();
+        /** The thread on which the transaction has last used a lock. */
+        volatile Thread thread = Thread.currentThread();
+
         boolean completed;
 
         void keep(Grant grant) {
-            if (!completed
-                    && byName.computeIfAbsent(grant.hold.name(), name -> new LinkedHashSet<>())
-                            .add(grant)) {
-                grant.transactions++;
+            if (!completed && grant.transactions.add(this)) {
+                grants.add(grant);
             }
+        }
+
+        boolean isOfCaller() {
+            return thread.equals(Thread.currentThread());
         }
     }
 
-    /** A hold, with the handles and the number of transactions that keep it. */
+    /** A hold, with the handles and the transactions that keep it. */
     private static final class Grant {
         final Hold hold;
         final int permits;
         final boolean shared;
         final List<Handle> open = new ArrayList<>(1);
-        int transactions;
+        final Set<Scope> transactions = new HashSet<>();
+        /** Completes, and is replaced, when the last handle is closed and a transaction keeps the hold. */
+        CompletableFuture<Void> nextClose = new CompletableFuture<>();
+
         boolean wasClosed;
 
         Grant(Hold hold, int permits, boolean shared) {
@@ -66,7 +87,11 @@ final class TransactionHolds {
         }
 
         boolean isUnused() {
-            return open.isEmpty() && transactions == 0;
+            return open.isEmpty() && transactions.isEmpty();
+        }
+
+        boolean isKeptForCaller(@Nullable Scope scope) {
+            return transactions.stream().anyMatch(each -> each.equals(scope) || each.isOfCaller());
         }
     }
 
@@ -74,34 +99,114 @@ final class TransactionHolds {
         this.group = group;
         this.requests = requests;
         this.transaction = transaction;
+        this.releasesAtClose = group.node().config().get(ServiceKeys.LOCKS_RELEASE_AT_CLOSE);
     }
 
-    /** Returns a hold that the caller's transaction has closed, or else requests one. */
+    /** Returns a hold that the caller's transaction or thread has closed, or else requests one. */
     Optional<Held> acquire(String name, int permits, boolean shared, Duration wait) throws InterruptedException {
         // Registers before the caller's work, because a transaction that is marked for rollback may take no listener.
         Scope scope = scope();
-        if (scope != null) {
+        long deadline = Waits.deadline(group.host(), wait);
+        for (Duration left = wait; ; left = Waits.left(group.host(), deadline)) {
             List<Hold> inTheWay = new ArrayList<>();
+            List<CompletableFuture<?>> closes = new ArrayList<>();
             synchronized (this) {
-                for (Grant grant : scope.byName.getOrDefault(name, Set.of())) {
+                for (Grant grant : byName.getOrDefault(name, List.of())) {
+                    if (!grant.isKeptForCaller(scope)) {
+                        continue;
+                    }
                     if (grant.serves(permits, shared)) {
+                        warnIfPassedOn(grant, scope);
                         return Optional.of(open(grant, shared, scope));
                     }
                     // A writer would wait for its own closed read hold, which guards no changes.
                     if (grant.shared && grant.open.isEmpty() && !shared && permits == 1) {
                         inTheWay.add(grant.hold);
                     }
+                    closes.add(grant.nextClose);
                 }
             }
             inTheWay.forEach(Hold::close);
+            // Another thread may close one of the caller's holds during the wait.
+            CompletableFuture<?> closed = CompletableFuture.anyOf(closes.toArray(CompletableFuture<?>[]::new));
+            Optional<Hold> granted = requests.acquire(name, permits, shared, left, closed);
+            if (granted.isPresent() || !closed.isDone()) {
+                return granted.map(hold -> open(register(hold, permits, shared), shared, scope));
+            }
         }
-        return requests.acquire(name, permits, shared, wait)
-                .map(hold -> open(new Grant(hold, permits, shared), shared, scope));
+    }
+
+    private void warnIfPassedOn(Grant grant, @Nullable Scope scope) {
+        if (!grant.shared && !grant.transactions.contains(scope) && !warned.getAndSet(true)) {
+            Driver.LOG.log(
+                    Level.WARNING,
+                    ServiceCodes.HOLD_PASSED_ON + " a thread has taken the lock '" + Namespace.plain(grant.hold.name())
+                            + "' again outside the open transaction that closed it, as under REQUIRES_NEW. It does not"
+                            + " see that transaction's changes. If both change the same rows, use one transaction."
+                            + " This is logged once",
+                    new IllegalStateException("the lock was taken here"));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback only updates the table
+    private Grant register(Hold hold, int permits, boolean shared) {
+        Grant grant = new Grant(hold, permits, shared);
+        byName.compute(hold.name(), (name, known) -> {
+            Collection<Grant> grants = known == null ? new ConcurrentLinkedQueue<>() : known;
+            grants.add(grant);
+            return grants;
+        });
+        hold.ended()
+                .thenRun(() -> byName.computeIfPresent(hold.name(), (name, grants) -> {
+                    grants.remove(grant);
+                    return grants.isEmpty() ? null : grants;
+                }));
+        return grant;
+    }
+
+    /**
+     * Describes who holds a stored name, for a caller whose wait has timed out.
+     *
+     * @param recorded the holders that the cluster has recorded
+     */
+    synchronized String describeHolders(String name, List<Holder> recorded) {
+        String self = group.node().id();
+        List<String> holders = new ArrayList<>();
+        Set<String> remedies = new LinkedHashSet<>();
+        String setting = "set " + ServiceKeys.LOCKS_RELEASE_AT_CLOSE.name() + "=true if no lock guards database rows";
+        for (Grant grant : byName.getOrDefault(name, List.of())) {
+            String where = " on node '" + self + "' with token " + grant.hold.token();
+            if (grant.open.stream().anyMatch(handle -> handle.taker.equals(Thread.currentThread()))) {
+                holders.addFirst("the calling thread itself" + where);
+                remedies.add(". Locks are not reentrant: close the first hold, or pass it to the inner code");
+            } else if (!grant.open.isEmpty()) {
+                holders.add("thread '" + grant.open.getFirst().taker.getName() + "'" + where);
+            } else if (!grant.isUnused()) {
+                holders.addFirst("a finished block in an open transaction" + where);
+                remedies.add(". Commit sooner and take locks in one order, or " + setting);
+            }
+        }
+        for (Holder holder : recorded) {
+            if (!holder.node().equals(self)) {
+                holders.add("node '" + holder.node() + "' with token " + holder.token() + " since " + holder.since());
+            }
+        }
+        if (holders.isEmpty()) {
+            return "Its holder has just released it, or is not known to this node";
+        }
+        // Only the holding node knows whether the hold is closed.
+        if (remedies.isEmpty() && !releasesAtClose && !byName.containsKey(name)) {
+            remedies.add(". If that is a finished block in an open transaction, commit sooner, or " + setting);
+        }
+        int shown = Math.min(holders.size(), HOLDERS_SHOWN);
+        return "It is held by " + String.join(", ", holders.subList(0, shown))
+                + (shown < holders.size() ? " and " + (holders.size() - shown) + " more" : "")
+                + String.join("", remedies);
     }
 
     /** Returns the application's handle of an election's hold. */
     Held elected(Hold hold) {
-        return open(new Grant(hold, 1, false), false, null);
+        return open(register(hold, 1, false), false, null);
     }
 
     private synchronized Held open(Grant grant, boolean reader, @Nullable Scope scope) {
@@ -113,15 +218,16 @@ final class TransactionHolds {
         return handle;
     }
 
-    /** Returns the scope of the calling thread's transaction, or null if it has none. */
+    /** Returns the scope of the calling thread's transaction, or null if no transaction keeps its holds. */
     private @Nullable Scope scope() {
-        Object key = transaction.key();
+        Object key = releasesAtClose ? null : transaction.key();
         if (key == null) {
             return null;
         }
         Scope made = new Scope();
         Scope known = scopes.putIfAbsent(key, made);
         if (known != null) {
+            known.thread = Thread.currentThread();
             return known;
         }
         if (!transaction.afterCompletion(() -> complete(key, made))) {
@@ -135,18 +241,18 @@ final class TransactionHolds {
         List<Hold> unused = new ArrayList<>();
         synchronized (this) {
             scope.completed = true;
-            scope.byName.values().stream().flatMap(Set::stream).forEach(grant -> {
-                grant.transactions--;
+            scope.grants.forEach(grant -> {
+                grant.transactions.remove(scope);
                 if (grant.isUnused()) {
                     unused.add(grant.hold);
                 }
             });
-            scope.byName.clear();
+            scope.grants.clear();
         }
         CompletableFuture<?> released =
                 CompletableFuture.allOf(unused.stream().map(Hold::withdraw).toArray(CompletableFuture<?>[]::new));
         // The caller must find the locks free afterwards. The thread that times transactions out must not wait.
-        if (scope.thread.equals(Thread.currentThread())) {
+        if (scope.isOfCaller()) {
             Waits.doneUninterruptibly(group.host(), released, group.options().timeout());
         }
     }
@@ -154,6 +260,7 @@ final class TransactionHolds {
     private final class Handle implements Held {
         private final Grant grant;
         private final boolean reader;
+        private final Thread taker = Thread.currentThread();
         private volatile boolean closed;
 
         Handle(Grant grant, boolean reader) {
@@ -179,6 +286,7 @@ final class TransactionHolds {
         @Override
         public void close() {
             Scope closing = scope();
+            CompletableFuture<Void> kept;
             synchronized (TransactionHolds.this) {
                 if (!grant.open.remove(this)) {
                     return;
@@ -188,11 +296,17 @@ final class TransactionHolds {
                 if (closing != null) {
                     closing.keep(grant);
                 }
-                if (!grant.isUnused()) {
+                if (!grant.open.isEmpty()) {
                     return;
                 }
+                kept = grant.isUnused() ? null : grant.nextClose;
+                grant.nextClose = new CompletableFuture<>();
             }
-            grant.hold.close();
+            if (kept == null) {
+                grant.hold.close();
+            } else {
+                kept.complete(null);
+            }
         }
 
         @Override
