@@ -102,7 +102,7 @@ public class Shop {
             case "startedBeforeWork" -> lifeCycle.startedBeforeWork();
             case "events" -> events.get();
             case "observed" -> observations.getOrDefault(argument, 0);
-            case "constructed" -> Stock.CONSTRUCTED.get();
+            case "constructed" -> Audit.CONSTRUCTED.get();
             case "lock" ->
                 locks.lock(argument)
                         .tryAcquire()

@@ -3,18 +3,14 @@ package io.muster.runtimes;
 import io.muster.ApplyContext;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
-import jakarta.annotation.PostConstruct;
 import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.microprofile.faulttolerance.Retry;
 
 /** A replicated bean with an injected application bean, a life cycle callback, an event and an interceptor. */
 @Replicated
 public class Stock {
-    static final AtomicInteger CONSTRUCTED = new AtomicInteger();
-
     @Inject
     Units units;
 
@@ -32,11 +28,6 @@ public class Stock {
         public OutOfStock(String message) {
             super(message);
         }
-    }
-
-    @PostConstruct
-    void constructed() {
-        CONSTRUCTED.incrementAndGet();
     }
 
     @Write

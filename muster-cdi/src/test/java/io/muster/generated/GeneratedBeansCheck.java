@@ -3,10 +3,13 @@ package io.muster.generated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.ServiceException;
 import io.muster.cdi.Cluster;
 import io.muster.cdi.Warnings;
 import io.muster.cdi.extension.MusterExtension;
 import io.muster.generated.Program.Mistake;
+import io.muster.inspect.History;
+import io.muster.inspect.ReplicaAccess;
 import io.muster.lite.LiteExtension;
 import io.muster.testing.Sim;
 import io.muster.testing.scale.SeedRange;
@@ -45,7 +48,7 @@ abstract class GeneratedBeansCheck {
     private static final String CHECKS = "muster.checks.determinism";
     private static final String EXTENSIONS = "META-INF/services/" + Extension.class.getName();
 
-    /** The calls as node and item, between a snapshot and crashes of all nodes. */
+    /** The calls as node and item, between a snapshot, crashes of all nodes and a rewind. */
     private static final List<String> STEPS = List.of(
             "n3:",
             "n1:a",
@@ -58,6 +61,7 @@ abstract class GeneratedBeansCheck {
             "crash",
             "n1:",
             "n2:d",
+            "rewind",
             "n1:",
             "n2:",
             "n3:");
@@ -228,6 +232,8 @@ abstract class GeneratedBeansCheck {
                     Stream.of("n1", "n2").forEach(node -> sim.bean(node, Cluster.class)
                             .administration()
                             .snapshot("default", Duration.ofSeconds(20)));
+                } else if (step.equals("rewind")) {
+                    rewind(sim);
                 } else if (step.equals("crash")) {
                     sim.nodes().forEach(sim::crash);
                     sim.restartAll();
@@ -242,5 +248,23 @@ abstract class GeneratedBeansCheck {
             }
         }
         return transcripts;
+    }
+
+    /** Rewinds on the node that has the whole log. A refusal is allowed, but a change of any later answer is not. */
+    private static void rewind(Sim sim) {
+        History history = ReplicaAccess.of(sim.bean("n3", Cluster.class).administration())
+                .orElseThrow()
+                .history();
+        try {
+            history.rewind(
+                    "default",
+                    history.codeOf("default"),
+                    History.LATEST,
+                    null,
+                    Duration.ofSeconds(20),
+                    History.Rewound::index);
+        } catch (ServiceException e) {
+            assertTrue(e.getMessage().contains("could affect the running application"), e.getMessage());
+        }
     }
 }

@@ -11,12 +11,14 @@ import com.google.common.collect.Lists;
 import com.google.common.eventbus.EventBus;
 import com.google.common.hash.Hashing;
 import io.micrometer.core.instrument.Metrics;
+import io.muster.ApplyContext;
 import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Replicated;
 import io.muster.cdi.Write;
 import io.muster.service.lock.Locks;
 import io.opentelemetry.api.trace.Span;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.enterprise.inject.Instance;
@@ -30,6 +32,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
@@ -226,6 +229,8 @@ final class BoundaryBeans {
 
     @ApplicationScoped
     public static class Reception {
+        final List<String> seen = new ArrayList<>();
+
         @Inject
         Visitor visitor;
 
@@ -309,6 +314,104 @@ final class BoundaryBeans {
         @Replicated
         public void errorMdc() {
             names.add(MDC.get("tenant"));
+        }
+
+        private static void log(String text) {
+            LoggerFactory.getLogger("names").info(text);
+        }
+
+        @Replicated
+        public void warningLogsMdc(String name) {
+            log("in " + MDC.get("request"));
+            names.add(name);
+        }
+
+        @Replicated
+        public void warningLogsTestedValue(String name) {
+            String tenant = TENANT.get();
+            if (tenant != null) {
+                log(tenant.strip());
+            }
+            names.add(name);
+        }
+
+        @Replicated
+        public void warningLogsOptionalVisitor(String name) {
+            try {
+                log(visitor.name());
+            } catch (ContextNotActiveException e) {
+                log("system");
+            }
+            names.add(name);
+        }
+
+        @Replicated
+        public void errorSkipsChange(String name) {
+            try {
+                log(visitor.name());
+                names.add(name);
+            } catch (ContextNotActiveException e) {
+                log("system");
+            }
+        }
+
+        @Replicated
+        public void errorChangesInHandler() {
+            try {
+                log(visitor.name());
+            } catch (ContextNotActiveException e) {
+                names.clear();
+            }
+        }
+
+        @Replicated
+        public void errorCatchesAnother() {
+            try {
+                log(visitor.name());
+            } catch (NumberFormatException e) {
+                log("system");
+            }
+        }
+
+        @Replicated
+        public void errorFailsBehindBean() {
+            log(reception.name());
+        }
+
+        @Replicated
+        public void errorDereferences() {
+            log(TENANT.get().strip());
+        }
+
+        @Replicated
+        public void errorRequires() {
+            log(Objects.requireNonNull(MDC.get("tenant")));
+        }
+
+        @Replicated
+        public void errorDenies() {
+            if (TENANT.get() == null) {
+                deny();
+            }
+        }
+
+        @Replicated
+        public String errorReturns() {
+            return MDC.get("tenant");
+        }
+
+        @Replicated
+        public void errorPublishes(ApplyContext context) {
+            context.publish("for " + TENANT.get());
+        }
+
+        @Replicated
+        public void errorKeepsOutsideState() {
+            reception.seen.add(TENANT.get());
+        }
+
+        private static void deny() {
+            throw new IllegalStateException("denied");
         }
 
         @Replicated

@@ -10,8 +10,11 @@ import jakarta.inject.Inject;
 import jakarta.interceptor.AroundInvoke;
 import jakarta.interceptor.Interceptor;
 import jakarta.interceptor.InterceptorBinding;
+import jakarta.interceptor.Interceptors;
 import jakarta.interceptor.InvocationContext;
+import jakarta.validation.Valid;
 import jakarta.validation.Validator;
+import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Positive;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -23,6 +26,8 @@ import java.util.UUID;
 import org.eclipse.microprofile.faulttolerance.Retry;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
+import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /** Beans for {@link BoundaryChecksTest} with interceptors and roles. The names say what the deployment must report. */
 @SuppressWarnings("UnusedVariable") // The mistakes are planted.
@@ -103,6 +108,11 @@ final class GuardedBeans {
         }
 
         @Replicated
+        public void label(@NotBlank String text) {
+            cash += text.length();
+        }
+
+        @Replicated
         public void deposit(@Positive int amount) {
             cash += amount;
         }
@@ -123,6 +133,11 @@ final class GuardedBeans {
     public static class Fees {
         @Produces
         Validator validator;
+
+        @Interceptors(RequestLog.class)
+        int logged() {
+            return 1;
+        }
 
         @Locked
         int secret() {
@@ -165,6 +180,27 @@ final class GuardedBeans {
         @Replicated
         public void warningOtherConstraint(@Positive(message = "too low") int amount) {
             safe.deposit(amount);
+        }
+
+        @Replicated
+        public void warningValidatedWhole(@Valid Slip slip) {
+            safe.label(slip.text());
+            safe.deposit(slip.amount());
+        }
+
+        @Replicated
+        public void errorUnvalidatedPart(Slip slip) {
+            safe.label(slip.text());
+        }
+
+        @Replicated
+        public void warningConstant() {
+            safe.deposit(5);
+        }
+
+        @Replicated
+        public int warningInterceptorLogsRequest() {
+            return fees.logged();
         }
 
         @Replicated
@@ -309,6 +345,16 @@ final class GuardedBeans {
 
         public HealthCheckResponse warningProbe() {
             return HealthCheckResponse.up("items " + baskets.find("a").items);
+        }
+    }
+
+    public record Slip(@NotBlank String text, @Positive int amount) {}
+
+    public static class RequestLog {
+        @AroundInvoke
+        Object log(InvocationContext call) throws Exception {
+            LoggerFactory.getLogger("fees").debug("request {}", MDC.get("request"));
+            return call.proceed();
         }
     }
 }

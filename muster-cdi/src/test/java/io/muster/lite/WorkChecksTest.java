@@ -10,10 +10,12 @@ import io.muster.cdi.Write;
 import io.muster.service.job.JobType;
 import io.muster.service.job.Jobs;
 import io.muster.service.topic.Topics;
+import io.muster.service.topic.TransientTopic;
 import io.muster.service.workflow.StartOptions;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.inject.Named;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,11 +50,20 @@ class WorkChecksTest {
         Jobs jobs;
 
         @Inject
+        @Named("hints")
+        TransientTopic<String> hints;
+
+        @Inject
         Topics topics;
 
         @PostConstruct
         void prepare() {
             mail = jobs.of(Mailer::send);
+        }
+
+        @Write
+        public void warningHint() {
+            hints.publish("changed");
         }
 
         @Write

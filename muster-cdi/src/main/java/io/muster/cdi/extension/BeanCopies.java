@@ -8,8 +8,10 @@ import io.muster.cdi.extension.replica.CommandTable;
 import io.muster.cdi.extension.replica.EventQueue;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.routing.CallRouter;
+import io.muster.cdi.extension.validation.Containment;
 import io.muster.inspect.History;
 import io.muster.spi.CommandHandler;
+import jakarta.enterprise.inject.spi.BeanManager;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,12 +44,19 @@ final class BeanCopies {
 
     void run(
             List<ReplicatedBean<?>> beans,
+            BeanManager container,
             LocalState local,
             Supplier<ReplicaInstances> factory,
             BeanCode code,
             Consumer<CommandHandler> use) {
-        beans.forEach(bean -> requireContained(bean.javaClass(), local));
         String group = beans.getFirst().group();
+        Containment.breach(beans, container).ifPresent(breach -> {
+            throw History.refusal(
+                    "a rewind of group " + group + " could affect the running application, because " + breach
+                            + ". Restore a backup into another cluster. For later rewinds, keep such data in the"
+                            + " bean's own fields or in a @Dependent bean, and move effects to a job"
+                            + " or an observer");
+        });
         Thread thread = Thread.currentThread();
         copies.put(thread, new Copy(null, null));
         try {
@@ -79,19 +88,6 @@ final class BeanCopies {
             use.accept(machine);
         } finally {
             copies.remove(thread);
-        }
-    }
-
-    /** Refuses a bean whose writes or initialization are known to reach beyond its own instance. */
-    private static void requireContained(Class<?> bean, LocalState local) {
-        String buffer = local.outsideBuffers().get(bean);
-        String effect = buffer == null
-                ? local.outsideEffects().get(bean)
-                : "a write of " + bean.getSimpleName() + " fills " + buffer;
-        if (effect != null) {
-            throw History.refusal("a rewind would affect the running application, because " + effect
-                    + ". Restore a backup into another cluster. For later rewinds, do that work in an observer"
-                    + " that is not replicated");
         }
     }
 }

@@ -91,8 +91,7 @@ public final class MusterLifecycle {
     private @Nullable String resetRefusal = "it has not started. Call it from a @BeforeEach method";
     private volatile Problems checked = new Problems();
     private volatile CallMeters meters = CallMeters.NONE;
-    private volatile LocalState local =
-            new LocalState(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of(), Map.of());
+    private volatile LocalState local = new LocalState(Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Set.of());
     private volatile ClusterStatus.Phase phase = ClusterStatus.Phase.STARTING;
 
     public MusterLifecycle(
@@ -303,8 +302,8 @@ public final class MusterLifecycle {
         BeanStateMachine machine = new BeanStateMachine(
                 this, new CommandTable(group, beans), beans, plain, published.queue(group, container), code);
         machine.observeWith(observer);
-        machine.copyWith(use ->
-                copies.run(beans, local, () -> new ReplicaInstances(beans, container, targets, byClass), code, use));
+        machine.copyWith(use -> copies.run(
+                beans, container, local, () -> new ReplicaInstances(beans, container, targets, byClass), code, use));
         machine.startsWorkIn(local.startingWork());
         List<String> errors = new ArrayList<>(checked.each(Severity.HAZARD));
         errors.addAll(machine.hazards());

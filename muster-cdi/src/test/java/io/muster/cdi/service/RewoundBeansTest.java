@@ -179,7 +179,7 @@ class RewoundBeansTest {
             String message = assertThrows(
                             ServiceException.class, () -> membersAt(history(sim.bean("n1", Cluster.class)), 1))
                     .getMessage();
-            assertTrue(message.contains("Bell calls Event.fire"), message);
+            assertTrue(message.contains("Bell.ring calls Event.fire"), message);
         }
     }
 
@@ -289,7 +289,7 @@ class RewoundBeansTest {
 
     @Test
     void reviewedEffectsAndThoseOfInitializersAreRefusedToo() {
-        Map.of(ReviewedBell.class, "calls Event.fire", Shown.class, "hands the instance", Threaded.class, ".start()")
+        Map.of(ReviewedBell.class, "calls Event.fire", Shown.class, "Board.readings", Threaded.class, "calls Thread.")
                 .forEach((bean, reason) -> {
                     try (Sim sim = Sim.open(1, 1, bean, Board.class)) {
                         String message = assertThrows(

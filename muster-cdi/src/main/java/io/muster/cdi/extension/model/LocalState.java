@@ -17,7 +17,6 @@ import java.util.Set;
  * @param settings for each replicated class, the warnings about settings that apply if its cluster has no releases
  * @param contextUses the reads that use or may use the request or the thread of their caller
  * @param startingWork the writes that can start a job, a workflow or a publication
- * @param outsideEffects for a replicated class, what a second instance would do to the running application
  */
 public record LocalState(
         Map<Class<?>, Set<Field>> caches,
@@ -25,5 +24,4 @@ public record LocalState(
         Map<Class<?>, List<String>> seeds,
         Map<Class<?>, List<String>> settings,
         Map<Method, ContextUse> contextUses,
-        Set<Method> startingWork,
-        Map<Class<?>, String> outsideEffects) {}
+        Set<Method> startingWork) {}

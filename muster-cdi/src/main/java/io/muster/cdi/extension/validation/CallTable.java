@@ -108,6 +108,7 @@ final class CallTable {
                     "io/micrometer/[\\w/]+/((Time)?Gauge|Function(Counter|Timer))\\.builder",
                     "(io/micrometer|org/eclipse/microprofile/metrics)/[\\w/]+(Registry|/Metrics)\\.gauge",
                     "io/opentelemetry/api/metrics/\\w+\\.buildWithCallback"),
+            new Rule(Kind.HINT, "io/muster/service/topic/TransientTopic\\.publish\\("),
             new Rule(Kind.SERVICE, "io/muster/service/\\w+/[\\w$]+\\."),
             // The exceptions to the safe rows.
             new Rule(

@@ -23,7 +23,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Timer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -91,10 +90,8 @@ final class CallVerdicts {
         if (flow.role() == DataFlow.Role.READ) {
             return inRead(context, owner, use, arguments);
         }
-        if (flow.role() != DataFlow.Role.OUTSIDE && flow.trace().outsideCall == null && actsOutside(owner, use)) {
-            flow.trace().outsideCall = name(owner, use);
-        }
         if (flow.role() == DataFlow.Role.WRITE) {
+            flow.requests().onCall(context, owner, use, arguments);
             threadLocals.onCall(context, owner, use, receiver);
             for (HeapObject object : receiver.objects()) {
                 if (object instanceof HeapObject.Scoped scope
@@ -106,8 +103,10 @@ final class CallVerdicts {
                                 || isOpen(owner)
                                 || receiver.objects().size() == 1)) {
                     Kind kind = scope.ofRequest() ? Kind.REQUEST : Kind.UNKNOWN;
-                    return Optional.of(flow.source(
-                            context, kind, "the " + scope.name() + " " + name(owner, use), Kind.REQUEST.remedy()));
+                    Value absent = flow.source(
+                            context, kind, "the " + scope.name() + " " + name(owner, use), Kind.REQUEST.remedy());
+                    flow.requests().fail(absent);
+                    return Optional.of(absent);
                 }
             }
         }
@@ -126,16 +125,13 @@ final class CallVerdicts {
                 || (kind.crossesBoundary() && flow.role() != DataFlow.Role.WRITE)) {
             return Optional.empty();
         }
-        return Optional.of(flow.source(context, kind, name(owner, use), Remedies.remedy(kind, owner, use)));
-    }
-
-    private boolean actsOutside(Class<?> owner, ClassFile.Use use) {
-        return switch (flow.application().files().verdict(owner, use.method())) {
-            case EVENT, SEND, GAUGE, THREADS -> true;
-            // An initializer builds a client, or fetches the first state.
-            case HTTP -> !flow.isInitializing();
-            default -> owner == Timer.class && use.name().startsWith("schedule");
-        };
+        Value input = flow.source(context, kind, name(owner, use), Remedies.remedy(kind, owner, use));
+        if (listed(owner, use) == Kind.REQUEST || name(owner, use).equals("ScopedValue.get()")) {
+            flow.requests().failUnlessTested(context, input);
+        } else if (kind == Kind.REQUEST && use.name().equals("get") && threadLocals.lacksFirstValue(receiver)) {
+            flow.requests().returnsNull(context.site());
+        }
+        return Optional.of(input);
     }
 
     /** Traces a read's use of its caller's context. The value of a thread may be only logged, so it is followed. */

@@ -7,6 +7,7 @@ import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ final class CodeWalk {
     }
 
     /** Everything that a call of {@code start} on an object of class {@code bean} can reach. */
-    Reach from(Method start, Class<?> bean, Follows follows) {
+    Reach from(Executable start, Class<?> bean, Follows follows) {
         return from(start, bean, follows, false);
     }
 
@@ -91,7 +92,7 @@ final class CodeWalk {
                 .toList();
     }
 
-    private Reach from(Method start, Class<?> bean, Follows follows, boolean defaults) {
+    private Reach from(Executable start, Class<?> bean, Follows follows, boolean defaults) {
         Deque<Place> open = new ArrayDeque<>();
         Set<Place> seen = new LinkedHashSet<>();
         List<Step> steps = new ArrayList<>();

@@ -41,6 +41,7 @@ final class DataFlow {
     private final Heap heap = new Heap();
     private final Sites sites = new Sites();
     private final ChangeOrder order = new ChangeOrder(sites);
+    private final RequestUses requests = new RequestUses(this);
     private final FieldModel fields;
     private final CallModel calls;
     private final Map<Visit, Value> visited = new HashMap<>();
@@ -195,6 +196,7 @@ final class DataFlow {
                         chains.get(i),
                         entries.get(i).method(),
                         entries.get(i).arguments());
+                requests.need(requests.takeFailure());
                 reaches(result, "the result");
             }
         } while (version != heap.version());
@@ -223,6 +225,10 @@ final class DataFlow {
 
     CallModel calls() {
         return calls;
+    }
+
+    RequestUses requests() {
+        return requests;
     }
 
     Sites sites() {
@@ -323,6 +329,9 @@ final class DataFlow {
         boolean guard = exception.objects().stream()
                 .anyMatch(object -> object instanceof HeapObject.Local created
                         && (created.type() == MatchException.class || created.type() == AssertionError.class));
+        if (!guard) {
+            requests.fail(exception.dependingOn(context.condition()));
+        }
         if (!context.mayCatch() && !guard) {
             reaches(exception, "a thrown exception");
             for (HeapObject object : exception.objects()) {

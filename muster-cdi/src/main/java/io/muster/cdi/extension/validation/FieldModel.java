@@ -66,6 +66,7 @@ final class FieldModel {
 
     /** Records a change of an unreplicated field or of its contents. */
     void onChange(Context context, Field field, Value value, String operation) {
+        flow.requests().need(value.dependingOn(context.condition()));
         boolean number = field.getType().isPrimitive() && field.getType() != boolean.class;
         boolean guarded = context.condition().sources().stream().anyMatch(source -> source.kind() == Kind.LOCAL_STATE);
         boolean accumulates = value.sources().stream().anyMatch(source -> field.equals(source.field()));

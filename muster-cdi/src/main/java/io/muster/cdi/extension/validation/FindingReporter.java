@@ -64,11 +64,14 @@ record FindingReporter(
      * @param ownStorage whether the bean has snapshot methods, so that it may keep its state in files
      */
     void inWrite(LocalData data, boolean ownStorage) {
+        Set<Nondeterminism> needed = flow.requests().needed(findings);
         Set<String> reported = new HashSet<>();
         List<Nondeterminism> sources = findings.sources().stream()
                 .filter(source -> source.kind() != Kind.SETTING)
                 .filter(source -> !(ownStorage && (source.kind() == Kind.IO || source.kind() == Kind.FILES)))
-                .sorted(Comparator.comparing(source -> !findings.reached().containsKey(source)))
+                .sorted(Comparator.comparing(source -> source.kind() == Kind.REQUEST
+                        ? !needed.contains(source)
+                        : !findings.reached().containsKey(source)))
                 .toList();
         for (Nondeterminism source : sources) {
             String target = findings.reached().get(source);
@@ -77,7 +80,7 @@ record FindingReporter(
                 continue;
             }
             if (isCall && source.kind().crossesBoundary()) {
-                reportCall(source);
+                reportCall(source, needed.contains(source));
             } else if (target != null) {
                 boolean forks = source.kind().alwaysDiffers()
                         || (isCall && source.kind() == Kind.IO)
@@ -126,18 +129,19 @@ record FindingReporter(
         });
     }
 
-    private void reportCall(Nondeterminism source) {
+    private void reportCall(Nondeterminism source, boolean needed) {
         if (source.kind() == Kind.REQUEST && problems.has(DeploymentErrors.OTHER_COMPONENT, table.where(method))) {
             return;
         }
         switch (source.kind()) {
             case REQUEST ->
                 report(
-                        certain,
+                        needed ? certain : Severity.WARNING,
                         DeploymentErrors.REQUEST_IN_WRITE,
                         source,
                         ", but a write runs on every node, without the request or the thread of its caller");
             case HTTP, SEND, SERVICE -> report(certain, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
+            case HINT -> report(Severity.WARNING, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
             case GAUGE ->
                 report(
                         Severity.WARNING,

@@ -118,10 +118,12 @@ record GuardCheck(Interceptions container, Severity certain, Problems problems) 
             for (Annotation constraint : container.constraints(call.method().getParameters()[i])) {
                 if (from < 0
                         || !container.constraints(outer.getParameters()[from]).contains(constraint)) {
-                    // Another constraint may imply this one, and an object that the code creates may always satisfy it.
-                    Value argument = call.arguments().get(i);
+                    // Another constraint may imply this one, and a part or a computed value may always satisfy it.
                     boolean mayHold = from < 0
-                            ? argument.has(HeapObject.Literal.class) || argument.has(HeapObject.Local.class)
+                            ? !call.arguments().get(i).has(HeapObject.Given.class)
+                                    || Stream.of(outer.getParameters())
+                                            .anyMatch(each ->
+                                                    !container.constraints(each).isEmpty())
                             : !container
                                     .constraints(outer.getParameters()[from])
                                     .isEmpty();

@@ -143,6 +143,11 @@ final class InjectedValues {
         return fixed && InputNames.isInRelease(point, declared, nodeLocal) ? Kind.SETTING : Kind.ENVIRONMENT;
     }
 
+    /** Returns whether a point receives configuration. */
+    static boolean isSetting(AnnotatedElement point, Class<?> wanted) {
+        return !local(point, wanted, "", Kind.SETTING).sources().isEmpty();
+    }
+
     private static Value local(AnnotatedElement point, Class<?> wanted, String name, Kind kind) {
         List<String> marks = Stream.concat(
                         Stream.of(wanted),
@@ -188,7 +193,8 @@ final class InjectedValues {
      * Returns the producer of a bean, or null unless exactly one member has the bean's type and qualifiers. CDI does
      * not expose the producer itself.
      */
-    private @Nullable Member producer(Bean<?> bean, Class<?> owner) {
+    @Nullable
+    Member producer(Bean<?> bean, Class<?> owner) {
         Set<Annotation> qualifiers = distinctive(bean.getQualifiers().stream());
         List<Member> found = Stream.<Member>concat(
                         Stream.of(owner.getDeclaredMethods()), Stream.of(owner.getDeclaredFields()))

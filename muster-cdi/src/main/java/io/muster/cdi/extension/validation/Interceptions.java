@@ -204,7 +204,7 @@ final class Interceptions {
                 && before.stream().anyMatch(at -> body.get(at).opcode() == Opcodes.ARETURN);
         return new Behavior(
                 !delegates && !retries(body) && (refuses || answers),
-                findings.sources().stream().anyMatch(source -> source.kind() == Kind.REQUEST),
+                flow.requests().needed(findings).stream().anyMatch(source -> source.kind() == Kind.REQUEST),
                 LibraryCode.doubt(
                                 flow,
                                 findings,

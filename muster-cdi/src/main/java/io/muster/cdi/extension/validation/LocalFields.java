@@ -23,7 +23,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -50,7 +49,6 @@ final class LocalFields {
     private final Map<Member, Value> products = new HashMap<>();
     private final Map<Field, Value> plain = new HashMap<>();
     private final Map<Class<?>, List<Class<?>>> subclasses = new HashMap<>();
-    private final Map<Class<?>, String> startEffects = new HashMap<>();
     private final Set<Field> changed = new HashSet<>();
     private final Set<Class<?>> used = new LinkedHashSet<>();
     private final Set<Class<?>> unread = new LinkedHashSet<>();
@@ -124,12 +122,6 @@ final class LocalFields {
         return initialValues(type).getOrDefault(field, Value.NONE);
     }
 
-    /** Describes what the initialization of a bean does beyond that instance. */
-    Optional<String> startEffect(Class<?> type) {
-        initialValues(type);
-        return Optional.ofNullable(startEffects.get(type));
-    }
-
     private Map<Field, Value> initialValues(Class<?> type) {
         if (!instances.containsKey(type)) {
             // Add a placeholder first, to end the recursion if beans refer to each other.
@@ -192,11 +184,6 @@ final class LocalFields {
                 }
             }
             flow.analyze(entries);
-            if (flow.trace().outsideCall != null) {
-                startEffects.put(type, "calls " + flow.trace().outsideCall);
-            } else if (escapes(flow, instance)) {
-                startEffects.put(type, "hands the instance to a shared object");
-            }
             for (Field field : fields(type)) {
                 values.put(field, export(flow, flow.heap().load(instance, FieldModel.slot(field)), field));
             }
@@ -204,19 +191,6 @@ final class LocalFields {
             unread.add(type);
         }
         return values;
-    }
-
-    /** Returns whether a static field, another bean or an injected library can reach a new instance. */
-    private static boolean escapes(DataFlow flow, Value instance) {
-        List<Value> shared = new ArrayList<>(flow.fields().staticValues().values());
-        Stream.concat(flow.trace().changes.stream(), flow.trace().elements.stream())
-                .filter(change -> CallVerdicts.outlivesCall(change.target()))
-                .forEach(change -> shared.add(change.value()));
-        flow.trace().uses.stream()
-                .filter(use -> use.purpose() == Trace.Purpose.HELD
-                        || (use.purpose() == Trace.Purpose.PASSED_ON && CallVerdicts.outlivesCall(use.value())))
-                .forEach(use -> shared.add(use.value()));
-        return shared.stream().anyMatch(value -> flow.heap().reachable(value).containsAll(instance.objects()));
     }
 
     /** Returns the fields of a class and its superclasses that are not static. */
@@ -245,7 +219,7 @@ final class LocalFields {
         return method.isAnnotationPresent(Inject.class) || method.isAnnotationPresent(PostConstruct.class);
     }
 
-    private static List<Executable> initializers(Class<?> type) {
+    static List<Executable> initializers(Class<?> type) {
         List<Executable> all = new ArrayList<>();
         InjectedConstructor.of(type).ifPresent(all::add);
         methods(type).stream().filter(LocalFields::isInitializer).forEach(all::add);

@@ -130,22 +130,7 @@ public final class LocalValueCheck {
                 .filter(each -> each.getValue().flow().trace().startsWork)
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        Map<Class<?>, String> outside = new HashMap<>();
-        checks.forEach(check -> check.outsideEffect().ifPresent(what -> outside.put(check.bean.javaClass(), what)));
-        return new LocalState(caches, buffers, seeds, settings, contextUses, startingWork, outside);
-    }
-
-    private Optional<String> outsideEffect() {
-        String name = bean.javaClass().getSimpleName();
-        return writes().stream()
-                .map(analyses::get)
-                .filter(Objects::nonNull)
-                .map(write -> write.flow().trace().outsideCall)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .map(call -> "a write of " + name + " calls " + call)
-                .or(() ->
-                        local.startEffect(bean.javaClass()).map(what -> "the initialization of " + name + " " + what));
+        return new LocalState(caches, buffers, seeds, settings, contextUses, startingWork);
     }
 
     /** Adds the reads, and the helpers that run as reads. Two beans may inherit one method. */

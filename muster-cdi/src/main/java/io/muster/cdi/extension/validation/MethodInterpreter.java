@@ -34,6 +34,9 @@ final class MethodInterpreter {
     private final BitSet pending = new BitSet();
     private List<Value> frame = new ArrayList<>();
     private int index;
+    /** The values of the request for which this method throws. */
+    private Value failure = Value.NONE;
+
     private Value result = Value.NONE;
 
     MethodInterpreter(DataFlow flow, MethodBody body, CallChain chain, DataFlow.Context outer) {
@@ -47,6 +50,8 @@ final class MethodInterpreter {
 
     /** Runs the method with its arguments, one per slot, and returns its result. */
     Value run(List<Value> arguments) throws IOException {
+        // An earlier target of the same call may have failed.
+        failure = flow.requests().takeFailure();
         List<Value> first = new ArrayList<>(arguments);
         first.addAll(Collections.nCopies(body.locals() - arguments.size(), Value.NONE));
         merge(0, first);
@@ -64,9 +69,27 @@ final class MethodInterpreter {
             }
             Instruction instruction = body.instructions().get(index);
             execute(instruction);
+            onFailure(flow.requests().takeFailure());
             instruction.successors().forEach(next -> merge(next, frame));
         }
+        flow.requests().fail(failure);
         return result;
+    }
+
+    /** Passes a failure on to the caller, or treats it as a branch to the handler that catches it. */
+    private void onFailure(Value cause) {
+        if (cause.sources().isEmpty()) {
+            return;
+        }
+        for (MethodBody.Handler handler : body.handlers()) {
+            if (handler.covers(index) && RequestUses.catches(handler)) {
+                BitSet differing = flow.sites().forward(new CallChain.Site(chain, index));
+                differing.xor(flow.sites().forward(new CallChain.Site(chain, handler.target())));
+                control(differing, cause);
+                return;
+            }
+        }
+        failure = failure.dependingOn(cause);
     }
 
     private void merge(int target, List<Value> incoming) {
@@ -226,10 +249,13 @@ final class MethodInterpreter {
     }
 
     private void branch(Value tested) {
-        if (tested.sources().isEmpty()) {
-            return;
+        if (!tested.sources().isEmpty()) {
+            control(body.controlledBy(index), tested);
         }
-        body.controlledBy(index).stream().forEach(controlled -> {
+    }
+
+    private void control(BitSet instructions, Value tested) {
+        instructions.stream().forEach(controlled -> {
             Value condition = conditions[controlled].dependingOn(tested);
             if (!condition.equals(conditions[controlled]) && frames.containsKey(controlled)) {
                 pending.set(controlled);

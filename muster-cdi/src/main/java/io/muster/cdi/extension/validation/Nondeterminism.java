@@ -45,6 +45,8 @@ public record Nondeterminism(
         SEND(Remedies.EFFECT),
         SERVICE("A write can only enqueue a job, start a workflow and publish to a durable topic, and cannot wait."
                 + " Make other calls in the caller. " + Remedies.EFFECT),
+        /** A transient message. It has no guarantees, so its receivers may tolerate repetitions. */
+        HINT("Publish it in the caller, unless repetitions do no harm"),
         EVENT(Remedies.EVERY_NODE + ". " + Remedies.EFFECT),
         /** The registration of a meter that keeps reading an object after the write. */
         GAUGE("Register it in a bean that is not replicated, and let it call a read. For a gauge per key, do so at an"
@@ -94,7 +96,7 @@ public record Nondeterminism(
         /** Returns whether the call itself is the problem, whatever becomes of its result. */
         boolean crossesBoundary() {
             return switch (this) {
-                case HTTP, SEND, SERVICE, EVENT, GAUGE, REQUEST, UNKNOWN -> true;
+                case HTTP, SEND, SERVICE, HINT, EVENT, GAUGE, REQUEST, UNKNOWN -> true;
                 default -> false;
             };
         }

@@ -69,7 +69,8 @@ final class Sites {
                 && later.computeIfAbsent(from, this::forward).get(to.index());
     }
 
-    private BitSet forward(Site from) {
+    /** Returns the instructions of its method that can follow a site, without further iterations of loops. */
+    BitSet forward(Site from) {
         List<Instruction> code = around(from);
         BitSet reached = new BitSet();
         for (int at = from.index(); at >= 0 && at < code.size(); at = reached.nextSetBit(at + 1)) {

@@ -63,13 +63,19 @@ final class ThreadLocals {
                 || (field != null && !ThreadLocal.class.isAssignableFrom(field.getType()))) {
             return Kind.THREAD_LOCAL;
         }
-        return (field == null ? variable.objects().isEmpty() : isSetElsewhere(field))
+        return (field == null ? variable.objects().isEmpty() : isSetElsewhere(field, true))
                 ? Kind.REQUEST
                 : Kind.THREAD_LOCAL;
     }
 
-    /** Returns whether the class of a variable sets it, or gives it no first value. */
-    private boolean isSetElsewhere(Field variable) {
+    /** Returns whether a variable, or the MDC, gives null to a thread that has not set it. */
+    boolean lacksFirstValue(Value variable) {
+        return variable.objects().stream()
+                .allMatch(object -> object instanceof HeapObject.Held held && isSetElsewhere(held.field(), false));
+    }
+
+    /** Returns whether the class of a variable gives it no first value or, with {@code orSets}, sets it. */
+    private boolean isSetElsewhere(Field variable, boolean orSets) {
         try {
             ClassFile file = flow.application().files().file(variable.getDeclaringClass());
             for (String method : file.methods()) {
@@ -78,7 +84,7 @@ final class ThreadLocals {
                     ClassFile.Use use = code.get(i).use();
                     if (use != null
                             && use.name().equals(variable.getName())
-                            && (sets(code) || (i > 0 && calls(code.get(i - 1), "<init>")))) {
+                            && ((orSets && sets(code)) || (i > 0 && calls(code.get(i - 1), "<init>")))) {
                         return true;
                     }
                 }

@@ -97,10 +97,6 @@ final class Trace {
     /** Whether a write starts a job, a workflow or a publication. */
     boolean startsWork;
 
-    /** The first call that acts on the running application or beyond it, even if the code is reviewed. */
-    @Nullable
-    String outsideCall;
-
     /** The writes that a read calls. */
     final Set<Method> calledWrites = new LinkedHashSet<>();
 

@@ -16,6 +16,8 @@
  *     <td>none; {@code DataFlow} covers the rest
  * <tr><td>{@code ReceiverWalk}<td>Can a read run on another node? Is workflow code deterministic?<td>the injected and
  *     instantiated classes<td>the read stays; a replay checks the workflow
+ * <tr><td>{@code Containment}<td>Can a copy of the beans change a live object?<td>all classes of which the copy can
+ *     obtain an object<td>the rewind is refused
  * <tr><td>{@code WriteInputs}<td>Which files and properties can a write read?<td>the application and 300 classes of
  *     libraries<td>a computed name covers all that match
  * <tr><td>{@code MethodFingerprints}<td>Is a write unchanged?<td>its closed reach<td>it has changed
