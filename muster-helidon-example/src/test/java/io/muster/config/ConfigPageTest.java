@@ -46,7 +46,7 @@ class ConfigPageTest {
             new Subject("Management", List.of("management")),
             new Subject(
                     "Locks, schedules, collections and topics",
-                    List.of("lease", "scheduling", "collections", "topics")),
+                    List.of("locks", "lease", "scheduling", "collections", "topics")),
             new Subject("Shards and placement", List.of("shards", "shard", "placement")),
             new Subject("Workflows and SQL", List.of("workflow", "sql")),
             new Subject("Temporal", List.of("temporal")));

@@ -63,7 +63,11 @@ final class LockWorkload implements Workload {
         Held first = lock.acquire(WAIT);
         first.close();
         services.node().host().sleep(STEP);
-        Held again = lock.acquire(WAIT);
+        Held again;
+        var inner = first.token() % 2 == 0 ? ThreadTransactions.open() : null;
+        try (inner) {
+            again = lock.acquire(WAIT);
+        }
         if (again.token() == first.token()) {
             tally.count("lock: kept for a commit");
         }
