@@ -73,6 +73,7 @@ public final class Envelope {
     private static final int SESSION_BYTES = 34;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] NO_KEY = {};
+    private static final long ACCEPTED = 1;
     private static final byte CURRENT = 1;
     private static final byte WITH_KEY = 1;
     private static final byte BULK = 2;
@@ -282,6 +283,19 @@ public final class Envelope {
         ByteBuffer in = envelope.asBuffer();
         head(in, COMMAND);
         return id(in);
+    }
+
+    /**
+     * Marks a COMMAND envelope as a write of {@code AcceptedWork}. The mark takes the place of the time, so it never
+     * reaches the log, and an older leader ignores it.
+     */
+    public static void markAccepted(byte[] envelope) {
+        LONG.set(envelope, TIME, ACCEPTED);
+    }
+
+    /** Returns whether an envelope without a time has the mark of {@link #markAccepted}. */
+    public static boolean isAccepted(Payload envelope) {
+        return millis(envelope) == ACCEPTED;
     }
 
     /** Flags the payload of a COMMAND log entry as holding several commands, encoded by {@link BulkFormat#pack}. */

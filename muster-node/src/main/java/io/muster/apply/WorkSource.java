@@ -1,6 +1,7 @@
 package io.muster.apply;
 
 import io.muster.spi.CommandHandler;
+import org.jspecify.annotations.Nullable;
 
 /** A command handler whose writes can start work: a job, a workflow or a publication to a durable topic. */
 public interface WorkSource {
@@ -17,9 +18,18 @@ public interface WorkSource {
         return false;
     }
 
-    /** Returns whether so much work waits that no write may add more. Any thread may call this. */
-    default boolean isBacklogFull() {
+    /** Returns whether so much waits that {@link #fullBacklog} may refuse a command. Any thread may call this. */
+    default boolean hasLargeBacklog() {
         return false;
+    }
+
+    /**
+     * Names the destinations whose backlog leaves no room for a command, or returns null. Any thread may call this.
+     *
+     * @param accepted whether {@code AcceptedWork} has sent the command
+     */
+    default @Nullable String fullBacklog(byte[] command, boolean accepted) {
+        return null;
     }
 
     /** Returns whether the last applied command was rolled back, so that its work must be discarded. */

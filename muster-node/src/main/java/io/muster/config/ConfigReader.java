@@ -381,7 +381,7 @@ public final class ConfigReader {
                 String value = canonical(key);
                 // A limit that is set replaces its share of the heap, even at its default.
                 if (key.definition().unset().computed()
-                        || HeapBudget.Share.isKey(key.name())
+                        || HeapBudget.LIMIT_KEYS.contains(key.name())
                         || !value.equals(ConfigText.canonicalDefault(key.definition(), preset))) {
                     beans.put(key.name(), value);
                 }

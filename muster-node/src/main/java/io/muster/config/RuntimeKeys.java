@@ -29,8 +29,8 @@ public final class RuntimeKeys {
 
     public static final ConfigKey<Optional<Long>> HEAP = KEYS.size("muster.limits.heap", "16MiB", "1TiB")
             .optional("the JVM's maximum heap")
-            .describe("Heap from which the limits of shards, idempotency keys, topics and collections derive. Setting"
-                    + " it also enforces them in an [upgraded cluster](reference/upgrading.md).");
+            .describe("Heap from which the [budget](capacity.md#the-heap-budget) for shards, idempotency keys, topics"
+                    + " and collections derives.");
 
     public static final ConfigKey<Integer> QUEUE = KEYS.integer("muster.limits.queue", 1, 1_048_576)
             .component(config -> config.limits().queue())
@@ -103,7 +103,7 @@ public final class RuntimeKeys {
 
     public static final ConfigKey<Optional<Long>> IDEMPOTENCY_MAX_BYTES = KEYS.size(
                     "muster.idempotency.max-bytes", "1KiB", "1TiB")
-            .optional("a quarter of the heap, or its share if that is less")
+            .optional("a quarter of the heap, within the heap budget")
             .describe("Heap for the idempotency keys of all groups of a node. Beyond it, new keys are refused.");
 
     public static final ConfigKey<MusterConfig.Readiness> HEALTH_READINESS = KEYS.choice(

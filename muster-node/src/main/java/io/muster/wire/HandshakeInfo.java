@@ -29,7 +29,7 @@ import java.util.Set;
  * @param requests whether it accepts {@link DirectCall.Request}
  * @param clockMillis its time of day, or 0 if it does not accept {@link DirectCall.Clock}
  * @param level the level of the entries that it can apply in any group; 0 if not reported
- * @param heapUnit the unit of its shares of the heap, in bytes; 0 if it stores no state or does not report it
+ * @param heapUnit its {@code HeapBudget.ownUnit}; 0 if it stores no state or does not report it
  * @param traits what it knows of its cluster's origin
  */
 public record HandshakeInfo(

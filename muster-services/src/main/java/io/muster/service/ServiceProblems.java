@@ -4,6 +4,7 @@ import io.muster.MusterNode;
 import io.muster.config.CopyPause;
 import io.muster.service.backup.internal.BackupSchedule;
 import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.service.internal.problems.ProblemKind;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.problems.ProblemSource;
@@ -34,7 +35,9 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
         if (services.draining()) {
             return Optional.of("the node is stopping");
         }
-        return services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty();
+        return HeapKeeper.unready(services.node())
+                .or(() ->
+                        services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
     }
 
     private void findTasks(Findings findings) {

@@ -19,10 +19,12 @@ import io.muster.service.entity.ClusterEntities;
 import io.muster.service.entity.internal.EntityModule;
 import io.muster.service.entity.internal.inbox.Inboxes;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Evictable;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.WorkGate;
 import io.muster.service.internal.config.ServiceKeys;
+import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.internal.sql.CurrentTransaction;
 import io.muster.service.internal.sql.Database;
@@ -102,6 +104,7 @@ public final class Services implements AutoCloseable {
     private volatile @Nullable ProblemMonitor problems;
     private volatile @Nullable ClusterErasure erasure;
     private volatile boolean ownsNode;
+    private volatile Runnable stopKeeper = () -> {};
 
     private Services(MusterConfig config, Collection<Service> services) {
         this.config = config;
@@ -243,8 +246,17 @@ public final class Services implements AutoCloseable {
             tasks().addGauges(running.telemetry());
             backups.ifPresent(schedule -> schedule.register(schedules(), running));
         }
+        HeapKeeper heap = new HeapKeeper(
+                running,
+                shardsAnd(modules.values())
+                        .filter(Evictable.Source.class::isInstance)
+                        .map(Evictable.Source.class::cast)
+                        .toList());
+        if (!config.membership().witness()) {
+            stopKeeper = heap.start();
+        }
         problems = new ServiceProblems(this, backups.isPresent())
-                .monitor(Stream.concat(shardsAnd(modules.values()), Stream.of(stalls)), alerts);
+                .monitor(Stream.concat(shardsAnd(modules.values()), Stream.of(stalls, heap)), alerts);
     }
 
     /**
@@ -528,6 +540,7 @@ public final class Services implements AutoCloseable {
             if (!config.membership().witness()) {
                 shardsAnd(List.copyOf(modules.values()).reversed()).forEach(ServiceModule::stop);
                 stalls.stop();
+                stopKeeper.run();
             }
         } finally {
             if (ownsNode) {

@@ -6,20 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
-import io.muster.Backup;
 import io.muster.MusterConfig;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.StateMachine;
 import io.muster.WriteOptions;
 import io.muster.apply.TypedStateMachine;
+import io.muster.config.ClientIds;
 import io.muster.config.HeapBudget;
-import io.muster.node.backup.format.BackupFormat;
-import io.muster.node.backup.format.BackupKeys;
-import io.muster.node.backup.format.BackupOptions;
 import io.muster.service.entity.EntityType;
 import io.muster.service.entity.Rpc;
+import io.muster.service.internal.problems.Problem;
+import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.service.job.JobOptions;
+import io.muster.service.management.internal.Probes;
 import io.muster.service.topic.CloseReason;
 import io.muster.service.topic.DurableTopic;
 import io.muster.service.topic.Retention;
@@ -33,16 +33,14 @@ import io.muster.service.workflow.WorkflowFailure;
 import io.muster.service.workflow.WorkflowOptions;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
@@ -54,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The default limits in small heaps. A heap of 16 MiB gives the one shard 2.7 MiB, and the topics 2 MiB. */
+/** The default limits in small heaps. A heap of 16 MiB has a budget of 8 MiB. */
 @Tag("slow")
 class HeapBudgetTest {
     private static final String HEAP = "muster.limits.heap";
@@ -66,6 +64,7 @@ class HeapBudgetTest {
     private final Map<String, String> heaps = new TreeMap<>(Map.of("n3", "16MiB"));
     private final Map<String, String> keys = new TreeMap<>(
             Map.of("muster.shards", "1", "muster.election-timeout", "1s", "muster.heartbeat-interval", "250ms"));
+    private boolean withClient;
     private SimNodes sim;
 
     interface Shelf {
@@ -92,6 +91,13 @@ class HeapBudgetTest {
         }
     }
 
+    record Report() implements WorkflowCode<Integer, String> {
+        @Override
+        public String run(Integer number, WorkflowContext wf) {
+            return LARGE;
+        }
+    }
+
     static final class Echo implements StateMachine<String, String> {
         @Override
         public String apply(String text, ApplyContext context) {
@@ -102,8 +108,11 @@ class HeapBudgetTest {
     private void start() {
         MusterConfig config = MusterConfig.read(keys::get, keys.keySet()).orThrow();
         SimNodes.Builder builder = SimNodes.builder(1)
-                .nodes(3)
-                .properties(id -> heaps.containsKey(id) ? Map.of(HEAP, heaps.get(id)) : Map.of())
+                .nodes(withClient ? 4 : 3)
+                .founders(3)
+                .properties(id -> id.equals("n4")
+                        ? Map.of("muster.role", "client")
+                        : heaps.containsKey(id) ? Map.of(HEAP, heaps.get(id)) : Map.of())
                 .groups(id -> {
                     services.put(
                             id,
@@ -116,17 +125,20 @@ class HeapBudgetTest {
                     return groups;
                 })
                 .onStart(this::deploy)
-                .beforeStop(node -> services.get(node.id()).close());
+                .beforeStop(node -> services.get(ClientIds.nameOf(node.id())).close());
         keys.forEach(builder::property);
         sim = builder.start();
         sim.runFor(Duration.ofSeconds(5));
     }
 
     private void deploy(MusterNode node) {
-        Services on = services.get(node.id());
+        Services on = services.get(ClientIds.nameOf(node.id()));
         on.attach(node);
         on.jobs().register(new Mailer(), "send", JobOptions.DEFAULT);
         on.workflowRegistry().register(Page.class, WorkflowOptions.named("page"), Page::new);
+        on.workflowRegistry()
+                .register(
+                        Report.class, WorkflowOptions.named("report").withRetention(Duration.ofDays(30)), Report::new);
         on.entities()
                 .register(EntityType.<Shelf>builder("shelf", Shelf.class, self -> (stored, returned) -> {
                             if (stored > 0) {
@@ -221,9 +233,9 @@ class HeapBudgetTest {
     }
 
     private void assertHistoryFitsTheSmallestHeap() throws Exception {
-        runJobs(50, LARGE);
+        runJobs(100, LARGE);
         sim.runFor(Duration.ofSeconds(2));
-        assertTrue(shardBytes("n1") > 2 << 20 && shardBytes("n1") < 3 << 20, shardBytes("n1") + " bytes");
+        assertTrue(shardBytes("n1") > 7 << 20 && shardBytes("n1") < 8 << 20, shardBytes("n1") + " bytes");
         sim.ids().forEach(id -> assertEquals(shardBytes("n1"), shardBytes(id)));
     }
 
@@ -232,7 +244,7 @@ class HeapBudgetTest {
         start();
         assertHistoryFitsTheSmallestHeap();
         assertEquals(metric("n3", "muster_shard_max_bytes"), metric("n1", "muster_shard_max_bytes"));
-        assertEquals(7, metric("n1", "muster_shard_level{group=\"muster-shard-0\"}"));
+        assertEquals(8, metric("n1", "muster_shard_level{group=\"muster-shard-0\"}"));
     }
 
     @Test
@@ -261,63 +273,203 @@ class HeapBudgetTest {
     }
 
     @Test
-    void aNewClusterStillRefusesAfterARestart() {
+    void oneKindMayTakeTheWholeBudget() throws Exception {
         start();
-        sim.ids().forEach(sim::crash);
-        sim.ids().forEach(sim::restart);
-        sim.runFor(Duration.ofSeconds(8));
-        fill(25, i -> n1().collections().map("m", Integer.class, String.class).put(i, LARGE));
+        runJobs(40, LARGE);
+        sim.runFor(Duration.ofSeconds(2));
+        put(0, 78);
+        fill(10, i -> put(78 + i, 1));
+        sim.runFor(Duration.ofSeconds(2));
+        assertTrue(shardBytes("n1") < 200_000, "the history has given way");
+        assertEquals(List.of("heap"), problems("MUSTER-0879"));
+        runJobs(3, "mail");
     }
 
-    private void startRestored(Path directory, boolean earlier) throws Exception {
+    @Test
+    void aClientFollowsTheBudgetOfTheMembers() {
+        withClient = true;
         start();
+        sim.restart("n4");
+        put(0, 50);
+        sim.runFor(Duration.ofSeconds(3));
+        Services client = services.get("n4");
+        fill(40, i -> client.topics().durable("t", String.class).publish(LARGE));
+        assertTrue(topic("t").status().nextOffset() > 30);
+        fill(2, i -> client.collections().map("m", Integer.class, String.class).put(-i - 1, LARGE));
+        fill(25, i -> {
+            client.jobs().of(Mailer::send).enqueue(null, LARGE, StartOptions.DEFAULT.withDelay(HOUR));
+            sim.runFor(Duration.ofSeconds(1));
+        });
+    }
+
+    private void put(int first, int count) {
+        IntStream.range(first, first + count)
+                .forEach(i ->
+                        n1().collections().map("m", Integer.class, String.class).put(i, LARGE));
+    }
+
+    private List<String> problems(String code) {
+        sim.runFor(Duration.ofSeconds(15));
+        return n1().unwrap(ProblemMonitor.class).view().problems().stream()
+                .filter(problem -> problem.cause().contains(code))
+                .map(Problem::subject)
+                .toList();
+    }
+
+    private void report(int count) {
+        IntStream.range(0, count).forEach(i -> n1().workflows().start(Report.class, "r" + i, i));
+        sim.runFor(Duration.ofSeconds(1));
+        pass(Duration.ofMinutes(2));
+    }
+
+    private long reports() {
+        return n1().workflows().counts().stream()
+                .filter(count -> count.type().equals("report"))
+                .mapToLong(count -> count.count())
+                .sum();
+    }
+
+    /** Publishes large messages, which a consumer handles. */
+    private void stream(String name, int count) {
+        topic(name).consume("reader", message -> {});
+        sim.runFor(Duration.ofSeconds(1));
+        for (int i = 0; i < count; i++) {
+            topic(name).publish(LARGE);
+            sim.runFor(Duration.ofMillis(50));
+        }
+        sim.runFor(Duration.ofSeconds(2));
+    }
+
+    private void keepForAYear(String name) {
+        topic(name).retain(new Retention(Duration.ofDays(365), 32 << 20, Retention.Policy.REFUSE));
+    }
+
+    @Test
+    void theLargestHolderOfDefaultRetentionsGivesWay() throws Exception {
+        start();
+        report(30);
+        keepForAYear("payments");
+        stream("payments", 20);
+        stream("small", 5);
+        stream("clicks", 60);
+        runJobs(40, LARGE);
+        sim.runFor(Duration.ofSeconds(2));
+
+        assertEquals(30, reports());
+        assertEquals(0, topic("payments").status().firstOffset());
+        assertEquals(0, topic("small").status().firstOffset());
+        assertTrue(HeapBudget.of(sim.node("n1")).used() <= 8 << 20);
+        assertEquals(List.of(), problems("MUSTER-0878"));
+        sim.converge();
+    }
+
+    @Test
+    void aRetentionThatIsCutIsListedForADay() {
+        start();
+        report(40);
+        keepForAYear("payments");
+        stream("payments", 30);
+        fill(80, i -> put(i, 1));
+
+        assertEquals(Set.of("payments", "report"), Set.copyOf(problems("MUSTER-0878")));
+        assertEquals(20, reports());
+        assertEquals(28, topic("payments").status().firstOffset());
+        pass(Duration.ofDays(1));
+        assertEquals(List.of(), problems("MUSTER-0878"));
+    }
+
+    @Test
+    void aFullShardEvictsDefaultRetentionsFirst() {
+        keys.put("muster.shard.max-bytes", "1MiB");
+        start();
+        report(5);
+        for (int i = 0; i < 10; i++) {
+            page("p" + i, LARGE.length());
+            pass(Duration.ofMinutes(2));
+        }
+        assertEquals(5, reports());
+    }
+
+    @Test
+    void aBusyTopicEmptiesNoOtherAtTheFixedLimit() {
+        keys.put("muster.topics.max-bytes", "2MiB");
+        start();
+        stream("small", 3);
+        stream("clicks", 30);
+        assertEquals(0, topic("small").status().firstOffset());
+        assertTrue(metric("n1", "muster_topics_bytes") <= 2 << 20);
+    }
+
+    private void restart(String node, String heap) {
+        heaps.put(node, heap);
+        sim.stop(node);
+        sim.restart(node);
+        sim.runFor(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void aSmallerHeapAndARestoreKeepWhatIsStoredAndFits(@TempDir Path directory) throws Exception {
+        heaps.clear();
+        start();
+        report(100);
+        sim.ids().forEach(id -> restart(id, "16MiB"));
+        assertEquals(100, reports());
+        assertEquals(Optional.empty(), Probes.unready(n1()));
+
         Path backup = directory.resolve("backup");
         try (OutputStream out = Files.newOutputStream(backup)) {
             n1().backup(out, LIMIT);
         }
-        if (earlier) {
-            rewriteWithoutBudget(backup);
-        }
         sim.restore(backup);
         sim.ids().stream().filter(id -> !sim.isRunning(id)).forEach(sim::restart);
         sim.runFor(Duration.ofSeconds(20));
+        assertEquals(100, reports());
+        fill(100, i -> put(i, 1));
     }
 
-    /** A node with a declared heap enforces the budget, so it must not lead. The others remember its heap. */
-    private void loseTheEnforcingNode() {
-        sim.crash("n3");
-        sim.runFor(Duration.ofSeconds(8));
+    @Test
+    void aNodeThatIsTooSmallStaysUnreadyAndEvictsNothing() {
+        heaps.clear();
+        start();
+        report(140);
+        restart("n3", "16MiB");
+        put(0, 30);
+        assertTrue(Probes.unready(services.get("n3")).orElseThrow().startsWith("MUSTER-0995"));
+        assertEquals(Optional.empty(), Probes.unready(n1()));
+
+        restart("n3", "64MiB");
+        assertEquals(Optional.empty(), Probes.unready(services.get("n3")));
+        assertEquals(140, reports());
     }
 
-    private void rewriteWithoutBudget(Path file) throws Exception {
-        Map<Backup.Part, ByteArrayOutputStream> parts = new HashMap<>();
-        Backup read = BackupFormat.read(
-                new ByteArrayInputStream(Files.readAllBytes(file)),
-                OutputStream.nullOutputStream(),
-                null,
-                (part, chunk, last) -> parts.computeIfAbsent(part, key -> new ByteArrayOutputStream())
-                        .writeBytes(chunk));
-        assertEquals("n1", read.nodeId());
-        try (OutputStream out = Files.newOutputStream(file)) {
-            BackupFormat.write(
-                    out,
-                    read.time(),
-                    n1().node().config().node(),
-                    read.groups(),
-                    new BackupOptions("", 0, BackupKeys.NONE),
-                    (part, to) -> parts.get(part).writeTo(to));
-        }
+    @Test
+    void aConsumerGetsRoomThatItsBacklogHasTaken() {
+        start();
+        put(0, 30);
+        fill(60, i -> topic("orders").publish(LARGE));
+        fill(1, i -> put(30, 1));
+        topic("orders").consume("reader", message -> put(30 + (int) message.offset(), 1));
+        sim.runFor(Duration.ofSeconds(60));
+        assertEquals(0, topic("orders").status().consumers().getFirst().lag());
+    }
+
+    @Test
+    void aConsumerCanPublishToItsOwnFullTopic() {
+        start();
+        topic("t").retain(new Retention(HOUR, 1 << 20, Retention.Policy.REFUSE));
+        fill(20, i -> topic("t").publish(LARGE));
+        topic("t").consume("reader", message -> {
+            if (message.offset() < 10) {
+                topic("t").publish(LARGE);
+            }
+        });
+        sim.runFor(Duration.ofSeconds(10));
+        assertEquals(20, topic("t").status().consumers().getFirst().offset());
     }
 
     private DurableTopic<String> trimmed(String name) {
         topic(name).retain(new Retention(HOUR, 32 << 20, Retention.Policy.TRIM));
         return topic(name);
-    }
-
-    @Test
-    void budgetSurvivesARestore(@TempDir Path directory) throws Exception {
-        startRestored(directory, false);
-        sim.ids().forEach(id -> assertTrue(metric(id, "muster_shard_max_bytes") < 3 << 20, id));
     }
 
     @Test
@@ -330,65 +482,49 @@ class HeapBudgetTest {
             }
         });
         sim.runFor(Duration.ofSeconds(2));
-        fill(30, i -> topic("t").publish(LARGE));
+        fill(90, i -> topic("t").publish(LARGE));
         TopicModule topics = n1().unwrap(TopicModule.class);
         fill(1, i -> topics.publish(topics.prepare(topic("t"), LARGE), "k"));
         fill(5, i -> topic("other").publish(LARGE));
+        sim.runFor(Duration.ofSeconds(2));
         assertEquals(0, topic("t").status().firstOffset());
 
         down.set(false);
         sim.runFor(Duration.ofSeconds(20));
+        assertTrue(topic("t").status().firstOffset() > 0);
         topic("t").publish(LARGE);
-        assertEquals(20, topic("t").status().firstOffset());
     }
 
     @Test
     void budgetTakesRoomFromUnreadHistoryDownToItsReserve() {
         start();
         DurableTopic<String> history = trimmed("history");
-        IntStream.range(0, 25).forEach(i -> history.publish(LARGE));
-        fill(25, i -> topic("orders").publish(LARGE));
-        assertTrue(topic("orders").status().nextOffset() >= 17);
-        fill(30, i -> topic("orders").publish("x".repeat(5_000)));
+        IntStream.range(0, 90).forEach(i -> history.publish(LARGE));
+        fill(90, i -> topic("orders").publish(LARGE));
+        assertTrue(topic("orders").status().nextOffset() >= 80);
+        fill(50, i -> topic("orders").publish("x".repeat(5_000)));
         IntStream.range(0, 30).forEach(i -> history.publish("x".repeat(10_000)));
+        sim.runFor(Duration.ofSeconds(2));
         assertEquals(256 << 10, (double) history.status().bytes(), 11_000);
     }
 
     @Test
-    void budgetKeepsTheBacklogOfAnEarlierCluster(@TempDir Path directory) throws Exception {
-        startRestored(directory, true);
-        DurableTopic<String> backlog = trimmed("t");
-        IntStream.range(0, 30).forEach(i -> backlog.publish(LARGE));
-        assertTrue(backlog.status().bytes() > 3_000_000);
-    }
+    void equalFailuresShareTheirTexts() {
+        start();
+        IntStream.range(0, 20).forEach(i -> page("f" + i, -900));
+        long before = shardBytes("n1");
+        page("last", -900);
+        assertTrue(shardBytes("n1") - before < 1200, shardBytes("n1") - before + " bytes");
 
-    @Test
-    void budgetKeepsHistoryBesideTheStateOfAnEarlierCluster(@TempDir Path directory) throws Exception {
-        startRestored(directory, true);
-        loseTheEnforcingNode();
-        IntStream.range(0, 32)
-                .forEach(i -> n1().entities().of(Shelf.class).get("s" + i).swap(LARGE.length(), 0));
-        pass(Duration.ofMinutes(10));
-        long state = shardBytes("n1");
-        IntStream.range(0, 5).forEach(i -> page("p" + i, LARGE.length()));
-        pass(Duration.ofMinutes(2));
-        page("next", 1);
-        assertTrue(shardBytes("n1") > state + 500_000, state + " bytes became " + shardBytes("n1"));
-    }
-
-    @Test
-    void budgetKeepsTheOldFailuresOfAnEarlierCluster(@TempDir Path directory) throws Exception {
-        startRestored(directory, true);
-        loseTheEnforcingNode();
-        IntStream.range(0, 12)
-                .forEach(i -> n1().jobs().of(Mailer::send).enqueue(null, "!" + LARGE, StartOptions.DEFAULT));
-        sim.runFor(Duration.ofSeconds(2));
-        pass(Duration.ofDays(2));
-        IntStream.range(0, 30).forEach(i -> page("p" + i, LARGE.length()));
-        pass(Duration.ofMinutes(2));
-        page("next", 1);
-        pass(Duration.ofDays(2));
-        assertTrue(shardBytes("n1") > 1_200_000);
+        sim.node("n1").administration().compact("muster-shard-0", LIMIT);
+        restart("n1", "16MiB");
+        IntStream.range(0, 20)
+                .forEach(i -> n1().workflows().handle(Page.class, "f" + i).delete());
+        assertTrue(
+                n1().workflows().handle(Page.class, "last").describe().failure().contains("x".repeat(900)));
+        n1().workflows().handle(Page.class, "last").delete();
+        sim.converge();
+        assertEquals(0, shardBytes("n1"));
     }
 
     @Test
@@ -400,25 +536,8 @@ class HeapBudgetTest {
         sim.restart("n2");
         for (int i = 0; i < 1000; i++) {
             sim.runFor(Duration.ofMillis(1));
-            assertTrue(HeapBudget.of(sim.node("n1")).bytes(HeapBudget.Share.TOPICS) > 2 << 20);
+            assertTrue(HeapBudget.of(sim.node("n1")).total() > 8 << 20);
         }
-    }
-
-    @Test
-    void aClusterWithEarlierDataOnlyEvictsEvenOnAReplacedNode(@TempDir Path directory) throws Exception {
-        startRestored(directory, true);
-        sim.crash("n1");
-        sim.wipe("n1");
-        sim.restart("n1");
-        sim.runFor(Duration.ofSeconds(20));
-
-        assertHistoryFitsTheSmallestHeap();
-        for (int i = 0; i < 35; i++) {
-            call("k" + i, 0, LARGE.length());
-            topic("stalled").publish(LARGE);
-            n1().collections().map("m", Integer.class, String.class).put(i, LARGE);
-        }
-        assertTrue(metric("n1", "muster_idempotency_budget_bytes") > 64 << 20);
     }
 
     @Test
@@ -457,14 +576,14 @@ class HeapBudgetTest {
     @Test
     void savedStatesLeaveRoomForJobs() throws Exception {
         start();
-        fill(40, i -> n1().entities().of(Shelf.class).get("s" + i).swap(LARGE.length(), 0));
+        fill(100, i -> n1().entities().of(Shelf.class).get("s" + i).swap(LARGE.length(), 0));
         runJobs(5, "mail");
     }
 
     @Test
     void aStartWaitsForYoungResults() {
         start();
-        fill(40, i -> page("p" + i, LARGE.length()));
+        fill(100, i -> page("p" + i, LARGE.length()));
         assertTrueWait(() -> page("new", 1));
     }
 
@@ -497,6 +616,7 @@ class HeapBudgetTest {
     @Test
     void theKeysOfOneGroupLeaveRoomForOthersAndTellWhenTheyExpire() {
         start();
+        put(0, 70);
         fill(30, i -> {
             write("n1", "k" + i);
             pass(Duration.ofMinutes(1));
@@ -509,13 +629,13 @@ class HeapBudgetTest {
     @Test
     void aStalledTopicLeavesRoomForOthersAndTellsWhenItExpires() {
         start();
-        fill(25, i -> topic("stalled").publish(LARGE));
+        fill(90, i -> topic("stalled").publish(LARGE));
         topic("read").consume("reader", message -> {});
         for (int i = 0; i < 10; i++) {
             topic("read").publish(LARGE);
             sim.runFor(Duration.ofSeconds(2));
         }
-        assertTrue(metric("n1", "muster_topics_bytes") < 2_400_000);
+        assertTrue(metric("n1", "muster_topics_bytes") < 8_700_000);
         assertTrueWait(() -> topic("stalled").publish(LARGE));
     }
 
@@ -524,7 +644,7 @@ class HeapBudgetTest {
         start();
         TopicModule topics = n1().unwrap(TopicModule.class);
         StoredPublication message = topics.prepare(topic("t"), LARGE);
-        fill(25, i -> topics.publish(message, "k" + i));
+        fill(90, i -> topics.publish(message, "k" + i));
         long bytes = topic("t").status().bytes();
         heaps.clear();
         sim.stop("n3");

@@ -357,8 +357,9 @@ class WorkFromWriteTest {
             club.queue("last", 250_000, 1);
             sim.advance(Duration.ofMillis(100));
 
-            assertThrows(OverloadedException.class, () -> club.join("ann"));
-            assertEquals(List.of("last"), club.members());
+            assertThrows(OverloadedException.class, () -> club.queue("more", 1, 1));
+            club.join("ann");
+            assertEquals(List.of("last", "ann"), club.members());
             club.clear();
             assertEquals(List.of(), club.members());
         }

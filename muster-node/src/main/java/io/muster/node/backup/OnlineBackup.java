@@ -86,9 +86,7 @@ public final class OnlineBackup {
     public Backup write(OutputStream out, String description) {
         LockedSection.forbid("an administration call");
         BackupOptions options = BackupOptions.of(parts.config(), description)
-                .withTraits(
-                        parts.counters().telemetry().heapBudget().isEnforced(),
-                        parts.counters().telemetry().copyPause().isPaused());
+                .withPaused(parts.counters().telemetry().copyPause().isPaused());
         try {
             Map<Backup.Part, GroupSnapshot> saved = captureAll();
             Instant now = parts.environment().clock().instant();

@@ -18,6 +18,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.RefusedIds;
 import io.muster.apply.TypedStateMachine;
 import io.muster.apply.Urgency;
+import io.muster.config.AcceptedWork;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
 import io.muster.node.call.CallFuture;
@@ -305,6 +306,9 @@ public final class GroupHandle implements Group, RefusedIds {
                                         ? config.sessions().idempotencyMax()
                                         : Envelope.Key.NO_EVICTION),
                 command);
+        if (AcceptedWork.isRunning()) {
+            Envelope.markAccepted(envelope);
+        }
         return new WriteCall(
                 id,
                 new WriteCall.Options(

@@ -1,6 +1,9 @@
 package io.muster.node.env;
 
+import io.muster.MusterConfig;
 import io.muster.apply.IdempotencyKeys;
+import io.muster.config.HeapBudget;
+import io.muster.config.RuntimeKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,9 +27,11 @@ public final class KeyBudget {
     private static final long FORECAST_MILLIS = 10_000;
 
     private final long maxBytes;
-    private final LongSupplier share;
+    private final LongSupplier allowed;
+    private final Runnable onAdmission;
     private final long unpackedMax;
     private volatile Supplier<List<IdempotencyKeys>> tables = List::of;
+    private volatile long stored;
     private long checkedAt;
     private boolean reached;
     private boolean exhausted;
@@ -42,14 +47,20 @@ public final class KeyBudget {
      *     this. Large results that fitted in the versions without a budget are thus not refused
      */
     public KeyBudget(long maxBytes, long unpackedMax) {
-        this(maxBytes, unpackedMax, () -> Long.MAX_VALUE);
-    }
-
-    /** Creates a budget that also ends at a share of the heap, whatever the size of the results. */
-    KeyBudget(long maxBytes, long unpackedMax, LongSupplier share) {
-        this.share = share;
         this.maxBytes = maxBytes;
         this.unpackedMax = unpackedMax;
+        this.allowed = () -> Long.MAX_VALUE;
+        this.onAdmission = () -> {};
+    }
+
+    /** Creates a budget that also ends with the node's total, unless the application has set its size. */
+    KeyBudget(MusterConfig config, HeapBudget heap) {
+        boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
+        HeapBudget.Account account = heap.open(() -> stored, set);
+        this.maxBytes = RuntimeKeys.keyBudget(config, heap.heap());
+        this.unpackedMax = set ? 0 : heap.heap() / 4 * 3;
+        this.allowed = set ? () -> Long.MAX_VALUE : account::allowedForKeys;
+        this.onAdmission = heap.hasServices() ? () -> {} : heap::loaded;
     }
 
     /** Sets the supplier of the idempotency key tables of all groups on this node. */
@@ -66,6 +77,7 @@ public final class KeyBudget {
             sharedAt = nanos;
             List<IdempotencyKeys> all = tables.get();
             long total = all.stream().mapToLong(table -> table.usage().bytes()).sum();
+            stored = total;
             double factor = maxBytes() / 4.0 / Math.max(1, total);
             all.forEach(table ->
                     table.allowUncompressed((long) (factor * table.usage().bytes())));
@@ -73,7 +85,7 @@ public final class KeyBudget {
     }
 
     public long maxBytes() {
-        return Math.min(maxBytes, share.getAsLong());
+        return Math.min(maxBytes, allowed.getAsLong());
     }
 
     /** Returns the bytes of heap used by the keys that have not expired at the time {@code now}. */
@@ -89,6 +101,8 @@ public final class KeyBudget {
             long atMost = tables.get().stream()
                     .mapToLong(table -> table.usage().bytes())
                     .sum();
+            stored = atMost;
+            onAdmission.run();
             long bytes = atMost < maxBytes() ? atMost : bytesAt(now);
 
             reached = bytes >= maxBytes();
@@ -106,7 +120,7 @@ public final class KeyBudget {
     private boolean exhausts(long bytes) {
         long keys =
                 tables.get().stream().mapToLong(table -> table.usage().keys()).sum();
-        return bytes >= share.getAsLong() || (bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax);
+        return bytes >= allowed.getAsLong() || (bytes >= maxBytes && bytes + UNPACKED_OVERHEAD * keys >= unpackedMax);
     }
 
     /**

@@ -51,7 +51,7 @@ public final class NodeMetrics {
     public NodeMetrics(MusterConfig config, HeapBudget heap) {
         this(
                 new NodeTelemetry(config.node().id(), config.get(RuntimeKeys.TRACING_SAMPLE_EVERY)),
-                keyBudget(config, heap),
+                new KeyBudget(config, heap),
                 heap.copies());
         telemetry.share(heap);
     }
@@ -63,15 +63,6 @@ public final class NodeMetrics {
         for (Consistency level : Consistency.values()) {
             reads.put(level, new LongAdder());
         }
-    }
-
-    private static KeyBudget keyBudget(MusterConfig config, HeapBudget shares) {
-        long heap = shares.heap();
-        boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
-        return new KeyBudget(
-                RuntimeKeys.keyBudget(config, heap),
-                set ? 0 : heap / 4 * 3,
-                () -> set || !shares.isEnforced() ? Long.MAX_VALUE : shares.bytes(HeapBudget.Share.KEYS));
     }
 
     /** Returns the node's heap budget for idempotency keys. */

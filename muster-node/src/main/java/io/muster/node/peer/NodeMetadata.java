@@ -118,7 +118,7 @@ public record NodeMetadata(
         this(directoryId, starts, quarantined, joins, peers, false, false, 0, List.of());
     }
 
-    /** Creates the metadata of a directory that began without a heap budget. */
+    /** Creates the metadata of a directory whose cluster is no copy. */
     public NodeMetadata(
             long directoryId,
             long starts,
@@ -320,10 +320,6 @@ public record NodeMetadata(
                 readmissionVersion,
                 incarnations,
                 traits);
-    }
-
-    public NodeMetadata withBudget(boolean has) {
-        return withTraits(traits.withBudget(has));
     }
 
     public NodeMetadata withTraits(ClusterTraits known) {

@@ -123,7 +123,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? 0 : clockGuard.reported(),
                 HandshakeInfo.LEVEL_WORK,
                 isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
-                own.traits().withBudget(peerRegistry.heap().isEnforced()));
+                own.traits());
     }
 
     /**

@@ -11,6 +11,7 @@ import io.muster.wire.ClusterTraits;
 import io.muster.wire.HandshakeInfo;
 import io.muster.wire.NodeKey;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -432,17 +433,15 @@ public final class PeerRegistry {
         return heap;
     }
 
-    /** Tells the budget the smallest heap of a member. All peers count while the members are unknown. */
+    /** Tells the budget the heaps of the members. All peers count while the members are unknown. */
     private void followHeaps() {
-        long smallest = heap.ownUnit();
-        for (Map.Entry<Long, Peer> each : peers.entrySet()) {
-            HandshakeInfo shown = each.getValue().handshake;
-            long unit = shown == null ? 0 : shown.heapUnit();
-            boolean smaller = unit > 0 && (smallest == 0 || unit < smallest);
-            if (smaller && (members.member(each.getKey()) != null || !members.knowsAnyGroup())) {
-                smallest = unit;
+        List<Long> units = new ArrayList<>();
+        peers.forEach((key, peer) -> {
+            long unit = peer.handshake == null ? 0 : peer.handshake.heapUnit();
+            if (unit > 0 && unit != heap.ownUnit() && (members.member(key) != null || !members.knowsAnyGroup())) {
+                units.add(unit);
             }
-        }
-        heap.follow(smallest, metadata.current().traits().budgeted());
+        });
+        heap.follow(units);
     }
 }

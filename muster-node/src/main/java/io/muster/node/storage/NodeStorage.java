@@ -150,7 +150,7 @@ public record NodeStorage(
                     files,
                     log,
                     origin.cluster(),
-                    NodeMetadataFile.inMemory(fresh.withBudget(true)),
+                    NodeMetadataFile.inMemory(fresh),
                     snapshots,
                     null,
                     () -> {});
@@ -284,7 +284,7 @@ public record NodeStorage(
             warnIfAlone(directory.opener.config(), empty && !metadata.joins() ? origin.initialVoters() : null);
             // A directory without a log gets a new id, because it lacks what its peers have recorded.
             NodeMetadata next = next(metadata, empty, directory.opener.random());
-            directory.metadata.write((empty ? next.withBudget(true) : next).ofWitness(witness));
+            directory.metadata.write(next.ofWitness(witness));
             NodeStorage opened = new NodeStorage(
                     closing(snapshots, directory.release),
                     device,

@@ -322,7 +322,7 @@ public final class StagedBackup {
             BackupManifest manifest = BackupManifest.read(in);
             boolean renamed = !Hello.plainName(manifest.cluster())
                     .equals(Hello.plainName(config.node().clusterName()));
-            return new ClusterTraits(manifest.budgeted(), renamed || manifest.paused(), false);
+            return new ClusterTraits(renamed || manifest.paused(), false);
         }
     }
 

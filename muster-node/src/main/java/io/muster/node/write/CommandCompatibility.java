@@ -8,6 +8,7 @@ import io.muster.NotReadyException;
 import io.muster.OverloadedException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
+import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.WorkSource;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.duty.ConfinedTo;
@@ -24,6 +25,7 @@ import io.muster.wire.HandshakeInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +85,8 @@ public final class CommandCompatibility {
         if (repeated != null && (keys == null || !keys.isStored(envelope))) {
             return repeated;
         }
-        MusterException full = keys == null ? null : keys.refusal(id, envelope);
+        MusterException full = refusalOfBacklog(id, envelope);
+        full = full != null || keys == null ? full : keys.refusal(id, envelope);
         if (full != null) {
             return full;
         }
@@ -117,23 +120,48 @@ public final class CommandCompatibility {
             return null;
         }
         String older = secrets.memberWithoutWork();
-        if ((older == null && !WorkSource.of(handler).isBacklogFull()) || !startsWork(envelope)) {
+        if (older == null || !startsWork(envelope)) {
             return null;
-        }
-        if (older == null) {
-            return new OverloadedException(
-                    RefusalCode.BACKLOG_PHRASE + " (the list of problems says why it waits)",
-                    Duration.ofSeconds(1),
-                    id);
         }
         return secrets.caughtUp().getAsBoolean()
                 ? lacks(older, WORK, id)
                 : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
     }
 
+    /** Returns the exception that refuses a write because too much waits for its destinations, or null. */
+    private @Nullable MusterException refusalOfBacklog(@Nullable CommandId id, Payload envelope) {
+        WorkSource source = WorkSource.of(handler);
+        if (!source.hasLargeBacklog()) {
+            return null;
+        }
+        String destinations = commandsOf(envelope).stream()
+                .map(command -> source.fullBacklog(command, Envelope.isAccepted(envelope)))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+        if (destinations == null || (keys != null && keys.isRepetition(envelope))) {
+            return null;
+        }
+        return secrets == null || secrets.caughtUp().getAsBoolean()
+                ? new OverloadedException(
+                        RefusalCode.BACKLOG_PHRASE + " for " + destinations
+                                + " (the list of problems says why it waits)",
+                        Duration.ofSeconds(1),
+                        id)
+                : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
+    }
+
     private boolean startsWork(Payload envelope) {
         return handler instanceof WorkSource source
-                && Envelope.commands(envelope.toArray()).stream().anyMatch(source::startsWork);
+                && commandsOf(envelope).stream().anyMatch(source::startsWork);
+    }
+
+    private static List<byte[]> commandsOf(Payload envelope) {
+        try {
+            return Envelope.commands(envelope.toArray());
+        } catch (MalformedEnvelopeException rejectedWhenProposed) {
+            return List.of();
+        }
     }
 
     /**

@@ -99,6 +99,15 @@ public final class KeyAdmission {
         return key != null && table.get().contains(key.value());
     }
 
+    /** Like {@link #isStored}, but also true for a key whose write this leader may not have applied yet. */
+    boolean isRepetition(Payload envelope) {
+        Envelope.Key key = Envelope.keyOf(envelope);
+        return key != null
+                && (isStored(envelope)
+                        || Arrays.stream(recent)
+                                .anyMatch(each -> each == key.value().hashCode()));
+    }
+
     private @Nullable String reachedLimit(Envelope.Key key) {
         long now = clock.getAsLong();
         IdempotencyKeys.Usage usage = table.get().usage();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Raises a service group to the command level of its upgrade command, once all members support that level. The group
@@ -48,7 +49,7 @@ final class GroupUpgrader<C> {
     /**
      * Starts the driver that tries the upgrade while this node leads the group, and returns the action that stops it.
      */
-    Runnable start() {
+    Runnable start(@Nullable C newest) {
         if (group.onClient()) {
             return () -> {};
         }
@@ -56,10 +57,15 @@ final class GroupUpgrader<C> {
             if (reached()) {
                 // Asks the members for their levels now. The remembered answers later admit the first command of a
                 // higher level, even if a member with another Muster version is then down.
-                if (state.appliedLevel() >= state.newestLevel()
-                        || levels.unconfirmed(members(), state.newestLevel(), MemberLevels.WAIT)
-                                .isEmpty()) {
+                if (state.appliedLevel() >= state.newestLevel()) {
                     driver.stop();
+                } else if (levels.unconfirmed(members(), state.newestLevel(), MemberLevels.WAIT)
+                        .isEmpty()) {
+                    if (newest == null) {
+                        driver.stop();
+                    } else if (group.leadingTerm() > 0) {
+                        MemberLevels.raise(group.group().name(), () -> group.callAtAnyLevel(newest, group.options()));
+                    }
                 }
             } else if (group.leadingTerm() > 0) {
                 attempt(group.options());

@@ -51,5 +51,14 @@ public final class Levels {
     /** Collections: entries that an administrator puts back. */
     public static final int PUT_BACK = 7;
 
+    /** Shards and topics: eviction for the heap budget, which takes default retentions first. */
+    public static final int ONE_BUDGET = 8;
+
+    /** Shards: failures that share their texts. */
+    public static final int SHARED_CAUSES = 8;
+
+    /** Shards and topics: positions that tell a group from a retired one with the same name. */
+    public static final int RETURNING_GROUPS = 8;
+
     private Levels() {}
 }

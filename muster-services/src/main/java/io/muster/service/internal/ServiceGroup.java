@@ -60,9 +60,14 @@ public final class ServiceGroup<C, R> {
      * @param upgrade a command of that level without an effect of its own
      */
     public Runnable startUpgrade(C upgrade) {
+        return startUpgrade(upgrade, null);
+    }
+
+    /** Like the other {@code startUpgrade}, and then writes {@code newest} once all members have the newest level. */
+    public Runnable startUpgrade(C upgrade, @Nullable C newest) {
         GroupUpgrader<C> made = new GroupUpgrader<>(this, state, upgrade);
         upgrader = made;
-        return made.start();
+        return made.start(newest);
     }
 
     /**

@@ -10,9 +10,9 @@ public interface StartReceiver {
     /**
      * An encoded start.
      *
-     * @param position its position in its channel; positions compare as bytes
+     * @param position its position in its channel
      */
-    record Item(Bytes position, Bytes value) {}
+    record Item(EventPosition position, Bytes value) {}
 
     /** Returns how many of the first items are known to have arrived. */
     int received(String channel, List<Item> items);
@@ -22,13 +22,13 @@ public interface StartReceiver {
         return group + "/" + type + "/" + queue;
     }
 
-    /** Returns the last position at which a group has started a type that this node lacks, or empty bytes. */
-    Bytes lastOfUnknownTypes(String group);
+    /** Returns the last position at which a group has started a type that this node lacks. */
+    EventPosition lastOfUnknownTypes(String group);
 
     /**
      * Delivers at least the first item, and returns how many. Throws {@link io.muster.MusterException} otherwise.
      *
      * @param doubtful the items up to this position may have arrived under another name, and are parked
      */
-    int deliver(String channel, List<Item> items, Bytes doubtful);
+    int deliver(String channel, List<Item> items, EventPosition doubtful);
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Code that adds work must behave alike on all replicas. It may not wait, and the services may not have started.
  */
 public final class WriteScope {
-    /** The most bytes that one write may add. The backlog of a group is full beyond the same size. */
+    /** The most bytes that one write may add. The backlog of a destination is full beyond the same size. */
     public static final long BYTES_MAX = 32L << 20;
 
     /** The bytes that a piece of work counts for, in addition to its argument. */

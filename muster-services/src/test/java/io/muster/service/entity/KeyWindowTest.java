@@ -87,7 +87,7 @@ class KeyWindowTest {
             assertEquals(1, sim.node("n1").metrics().get("muster_shard_level{group=\"muster-shard-0\"}"));
             sim.restart("n3");
             sim.runFor(Duration.ofSeconds(5));
-            assertEquals(7, sim.node("n1").metrics().get("muster_shard_level{group=\"muster-shard-0\"}"));
+            assertEquals(8, sim.node("n1").metrics().get("muster_shard_level{group=\"muster-shard-0\"}"));
             assertEquals(1, count("first"));
         }
     }

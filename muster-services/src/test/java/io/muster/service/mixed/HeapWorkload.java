@@ -85,7 +85,7 @@ final class HeapWorkload implements Workload {
     public void prepare(MixedCluster cluster) {
         Services services = cluster.on(cluster.running().getFirst());
         shardBytesMax = cluster.on("n2").node().metrics().get("muster_shard_max_bytes") * 5 / 4;
-        assertThrows(OverloadedException.class, () -> IntStream.range(0, 80).forEach(key -> {
+        assertThrows(OverloadedException.class, () -> IntStream.range(0, 250).forEach(key -> {
             replies.add(draw(services, key));
             // A leader that began before it had met n2 logs the lower limit only once the shard is near it.
             if ((long) key * PADDING.length() > shardBytesMax * 2 / 3) {

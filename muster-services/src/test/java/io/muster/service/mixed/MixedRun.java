@@ -107,6 +107,7 @@ final class MixedRun {
                     case ClockWorkload first -> "workKeepsItsTimes";
                     case EvictionWorkload first -> "fullShardsEvict";
                     case BlockedWorkload first -> "blockedWorkIsListed";
+                    case ChainWorkload first -> "chainsOfWorkFinish";
                     case HeapWorkload first -> "differentHeapsStayEqual";
                     default -> "allServicesKeepTheirPromises";
                 };

@@ -117,6 +117,23 @@ class MixedRunTest {
         assertTrue(!SEEDS.fixed() || tally.missing().stream().noneMatch(outcome -> outcome.startsWith("heap")));
     }
 
+    @Test
+    @Tag("deep")
+    void chainsOfWorkFinishUnderFaults() {
+        Tally tally = new Tally();
+        for (long seed : SeedRange.of(2, 8).toArray()) {
+            MixedRun.run(
+                    seed,
+                    List.of(
+                            new ChainWorkload(tally),
+                            new TransferWorkload(Keys.SENT, tally),
+                            new TopicWorkload(tally),
+                            new CollectionWorkload(Keys.SENT, tally)),
+                    tally);
+        }
+        assertTrue(tally.missing().stream().noneMatch(outcome -> outcome.startsWith("chain")));
+    }
+
     /** It needs a further minute of virtual time, and so has its own seeds. */
     @Test
     @Tag("deep")

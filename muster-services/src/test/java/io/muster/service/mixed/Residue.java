@@ -18,8 +18,14 @@ import java.util.Set;
 /** Finds the rows, sessions and idempotency keys that replicas still hold. No API shows them, so it reads internals. */
 final class Residue {
     /** These tables have one row for each shard, pair of shards, change stream, job type or queue. */
-    private static final Set<String> PERMANENT =
-            Set.of("shard.secret", "shard.sent", "shard.received", "sources", "workflow.channels", "queue.settings");
+    private static final Set<String> PERMANENT = Set.of(
+            "shard.secret",
+            "shard.sent",
+            "shard.received",
+            "sources",
+            "workflow.channels",
+            "workflow.cuts",
+            "queue.settings");
 
     private Residue() {}
 

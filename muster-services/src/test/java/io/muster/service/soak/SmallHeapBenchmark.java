@@ -45,7 +45,7 @@ class SmallHeapBenchmark {
     private static final int REFUSALS = 60;
 
     /** The jobs whose history exceeds all shards. */
-    private static final int HISTORY = 1400;
+    private static final int HISTORY = 4000;
 
     /** By how much the live heap may rise, for the recent log entries and a snapshot in progress. */
     private static final int RISE_MEBIBYTES = 20;

@@ -55,8 +55,13 @@ final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, 
     }
 
     @Override
-    public boolean isBacklogFull() {
-        return WorkSource.of(replica).isBacklogFull();
+    public boolean hasLargeBacklog() {
+        return WorkSource.of(replica).hasLargeBacklog();
+    }
+
+    @Override
+    public @Nullable String fullBacklog(byte[] command, boolean accepted) {
+        return WorkSource.of(replica).fullBacklog(command, accepted);
     }
 
     /** Returns the index of the last applied command. */

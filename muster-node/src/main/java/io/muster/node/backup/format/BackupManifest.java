@@ -31,9 +31,10 @@ public record BackupManifest(
     private static final String INVALID = "its manifest is invalid";
 
     /** Follows the node id. Older versions only display that text, whereas they would reject a new field. */
-    private static final String BUDGETED = " (heap budget)";
-
     private static final String PAUSED = " (paused copy)";
+
+    /** Follows the node id in the backups of an earlier version, and has no effect. */
+    private static final String BUDGETED = " (heap budget)";
 
     /**
      * Creates the manifest, which is the header, of a new backup. A backup without a description, compression or
@@ -45,7 +46,7 @@ public record BackupManifest(
                 options.isPlain() ? 1 : 2,
                 Instant.ofEpochMilli(time.toEpochMilli()),
                 node.clusterName(),
-                node.id() + (options.paused() ? PAUSED : "") + (options.budgeted() ? BUDGETED : ""),
+                node.id() + (options.paused() ? PAUSED : ""),
                 parts,
                 options.description(),
                 options.compression(),
@@ -110,11 +111,6 @@ public record BackupManifest(
             out.writeUTF(salt);
         }
         return bytes.toByteArray();
-    }
-
-    /** Returns whether the saved cluster enforced the heap budget. */
-    public boolean budgeted() {
-        return node.endsWith(BUDGETED);
     }
 
     /** Returns whether the saved cluster was a copy that had not been resumed. */

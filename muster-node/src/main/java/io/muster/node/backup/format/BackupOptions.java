@@ -6,10 +6,9 @@ import io.muster.config.StorageKeys;
 /**
  * How one backup is written. A compression level of 0 means none.
  *
- * @param budgeted whether a cluster restored from it enforces the heap budget
- * @param paused whether such a cluster starts paused, even under the same name
+ * @param paused whether a cluster restored from it starts paused, even under the same name
  */
-public record BackupOptions(String description, int compression, BackupKeys keys, boolean budgeted, boolean paused) {
+public record BackupOptions(String description, int compression, BackupKeys keys, boolean paused) {
     private static final int DESCRIPTION_MAX = 1000;
 
     /**
@@ -24,9 +23,9 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         }
     }
 
-    /** Creates the options of a cluster that does not enforce the heap budget. */
+    /** Creates the options of a cluster that is not paused. */
     public BackupOptions(String description, int compression, BackupKeys keys) {
-        this(description, compression, keys, false, false);
+        this(description, compression, keys, false);
     }
 
     /**
@@ -38,8 +37,8 @@ public record BackupOptions(String description, int compression, BackupKeys keys
         return new BackupOptions(description, level, BackupKeys.of(config));
     }
 
-    public BackupOptions withTraits(boolean enforced, boolean pausedCopy) {
-        return new BackupOptions(description, compression, keys, enforced, pausedCopy);
+    public BackupOptions withPaused(boolean pausedCopy) {
+        return new BackupOptions(description, compression, keys, pausedCopy);
     }
 
     boolean isPlain() {

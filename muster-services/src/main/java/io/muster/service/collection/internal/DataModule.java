@@ -2,7 +2,6 @@ package io.muster.service.collection.internal;
 
 import io.muster.Consistency;
 import io.muster.MusterNode;
-import io.muster.config.HeapBudget;
 import io.muster.service.collection.ClusterBarrier;
 import io.muster.service.collection.ClusterLatch;
 import io.muster.service.collection.IdSequence;
@@ -83,7 +82,7 @@ public final class DataModule implements ServiceModule, ReplicatedCollections {
     @Override
     public void start(MusterNode node) {
         ServiceGroup<DataCommand, DataReply> group = new ServiceGroup<>(node, DataState.GROUP, handler);
-        SizeLimit limit = new SizeLimit(node, HeapBudget.Share.COLLECTIONS, ServiceKeys.COLLECTIONS_MAX_BYTES, 1);
+        SizeLimit limit = new SizeLimit(node, ServiceKeys.COLLECTIONS_MAX_BYTES, state.table()::bytes);
         if (!group.onClient()) {
             node.telemetry().gauge("muster_collections_bytes", state.table()::bytes);
         }

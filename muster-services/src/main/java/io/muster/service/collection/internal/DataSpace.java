@@ -3,7 +3,9 @@ package io.muster.service.collection.internal;
 import io.muster.Consistency;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
+import io.muster.codec.type.Added;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Levels;
 import io.muster.service.internal.LogClock;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceQuery;
@@ -24,7 +26,14 @@ final class DataSpace {
 
     private volatile long estimateUntil;
 
-    record Usage(long bytes, boolean anyExpired) {}
+    /** On a client, the limit that the leader's heap budget last left, or 0. */
+    private volatile long lowered;
+
+    /** The size of all collections. {@code lowered} is their limit if the heap budget has lowered it, or else 0. */
+    record Usage(
+            long bytes,
+            boolean anyExpired,
+            @Added(level = Levels.ONE_BUDGET) long lowered) {}
 
     DataSpace(ServiceGroup<DataCommand, DataReply> group, DataTable table, SizeLimit limit) {
         this.group = group;
@@ -36,7 +45,10 @@ final class DataSpace {
                 "space",
                 Boolean.class,
                 Usage.class,
-                none -> new Usage(table.bytes(), table.anyExpired(LogClock.now(group.host()))));
+                none -> new Usage(
+                        table.bytes(),
+                        table.anyExpired(LogClock.now(group.host())),
+                        limit.maxBytes() < limit.ceiling() ? limit.maxBytes() : 0));
     }
 
     /**
@@ -44,17 +56,19 @@ final class DataSpace {
      * reported for one second, as long as that size leaves enough room.
      */
     boolean fits(long growth) {
-        long maxBytes = limit.refusesAt();
+
         if (!group.onClient()) {
-            return table.bytes() + growth <= maxBytes;
+            return table.bytes() + growth <= maxBytes();
         }
-        if (estimate.get() + growth > maxBytes
+        if (estimate.get() + growth > maxBytes()
                 || !Waits.left(group.host(), estimateUntil).isPositive()) {
             usage.peek(true).ifPresent(now -> {
                 estimate.set(now.bytes());
+                lowered = now.lowered();
                 estimateUntil = Waits.deadline(group.host(), Driver.IDLE);
             });
         }
+        long maxBytes = maxBytes();
         return estimate.getAndUpdate(bytes -> bytes + growth <= maxBytes ? bytes + growth : bytes) + growth <= maxBytes;
     }
 
@@ -70,8 +84,7 @@ final class DataSpace {
             usage.get(true);
         }
         if (!fits(growth)) {
-            throw new OverloadedException(
-                    "muster.collections.max-bytes (" + limit.refusesAt() + " bytes)", Driver.IDLE, null);
+            throw new OverloadedException(limit.describe(maxBytes()), Driver.IDLE, null);
         }
     }
 
@@ -84,5 +97,10 @@ final class DataSpace {
             Driver.LOG.log(Level.DEBUG, () -> "expired entries were not removed: " + e.getMessage());
             return false;
         }
+    }
+
+    private long maxBytes() {
+        long known = lowered;
+        return known > 0 && limit.isDerived() ? known : limit.maxBytes();
     }
 }

@@ -5,6 +5,7 @@ import io.muster.MusterConfig;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.view.Secrets;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.AcceptedWork;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.entity.internal.inbox.Address;
 import io.muster.service.entity.internal.inbox.InboxCommand;
@@ -166,7 +167,14 @@ final class Delivery implements Activation.Job {
 
     private InboxCommand plain() throws InterruptedException {
         Turn turn = newTurn();
-        Turn.Ending<InboxCommand.Done> ending = turn.attempt(() -> invoke(turn));
+        Turn.Ending<InboxCommand.Done> ending = turn.attempt(() -> {
+            AcceptedWork work = AcceptedWork.begin(null);
+            try {
+                return invoke(turn);
+            } finally {
+                work.end();
+            }
+        });
         return ending.failure() == null ? Objects.requireNonNull(ending.value()) : threw(ending.failure());
     }
 

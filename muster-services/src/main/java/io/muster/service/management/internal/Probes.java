@@ -9,6 +9,7 @@ import io.muster.codes.ServiceCodes;
 import io.muster.inspect.ReplicaAccess;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.problems.HeapKeeper;
 import io.muster.status.ProbeRules;
 import io.muster.status.Redaction;
 import io.muster.status.StatusReport;
@@ -38,7 +39,9 @@ public final class Probes {
     }
 
     static Optional<String> unverified(Services services) {
-        return services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty();
+        return HeapKeeper.unready(services.node())
+                .or(() ->
+                        services.runs(Service.WORKFLOWS) ? services.workflows().unready() : Optional.empty());
     }
 
     /** Answers a request for an absolute path. */

@@ -10,8 +10,11 @@ public interface FinishedWork {
      */
     ShardUsage usage(long limit, long used, long now, boolean keepsResults);
 
-    /** Returns the room that finished work needs so that all other history is evicted before any failure. */
-    long roomForFailures();
+    /** Returns the evictable bytes that have the default retention, and that no retry needs. */
+    long spare(long now, boolean keepsResults);
+
+    /** Like {@link #evict}, for the {@link #spare} rows only. */
+    boolean evictSpare(long now, boolean keepsResults);
 
     /** Shrinks or removes the least important row, during apply. Returns false if no row may be evicted. */
     boolean evict(long now, boolean keepsResults);

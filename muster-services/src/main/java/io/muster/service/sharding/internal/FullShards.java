@@ -62,7 +62,7 @@ final class FullShards {
 
     private long millisUntilRoom(ShardState state, Need need) {
         long now = now();
-        long limit = need.limit() == 0 ? shards.maxBytes() : need.limit();
+        long limit = need.limit() == 0 ? shards.maxBytes(state.id()) : need.limit();
         ShardUsage usage = state.usage(limit, now);
         long missing = (need.keepsReply() ? usage.charged() : usage.chargedBesideReplies()) + need.bytes() - limit;
         boolean reserved = need.limit() == 0 && state.bytesOf(need.part()) + need.bytes() <= limit / 8;
@@ -84,7 +84,7 @@ final class FullShards {
 
     private long millisUntilBudget(ShardState state, long bytes) {
         long now = now();
-        ShardUsage usage = state.usage(shards.maxBytes(), now);
+        ShardUsage usage = state.usage(shards.maxBytes(state.id()), now);
         long excess = usage.protectedBytes() - usage.budget();
         Stream<Expiring> kinds = state.expiring(now).stream();
         return excess > 0

@@ -78,12 +78,16 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
     public void checkRoom(ShardId shard, long bytes, boolean keepsReply, @Nullable String key) {
         awaitReadable(shard);
         if (!shards.hasRoom(shard, bytes, options().timeout())) {
-            long limit = shards.limit().isDerived() ? 0 : shards.maxBytes();
+            long max = shards.maxBytes(shard);
+            long limit = shards.limit(shard).isDerived() ? 0 : max;
             Duration wait =
                     shards.full().untilRoom(shard, new FullShards.Need(part.name(), bytes, keepsReply, key, limit));
             if (wait.isPositive()) {
                 throw new OverloadedException(
-                        shard.name() + " (muster.shard.max-bytes=" + shards.maxBytes() + ")", wait, null);
+                        shard.name() + " (muster.shard.max-bytes=" + max
+                                + shards.limit(shard).advice(max) + ")",
+                        wait,
+                        null);
             }
         }
     }
@@ -104,7 +108,8 @@ public final class PartClient<P extends PartLogic<C, R>, C, R> {
 
     /** Returns whether a shard has room for {@code bytes} if it may exceed its limit by an eighth. */
     public boolean hasReserve(ShardId shard, long bytes) {
-        return shards.hasRoom(shard, bytes - shards.maxBytes() / 8, options().timeout());
+        return shards.hasRoom(
+                shard, bytes - shards.maxBytes(shard) / 8, options().timeout());
     }
 
     /**

@@ -83,9 +83,13 @@ sealed interface ShardCommand {
     @Added(level = Levels.JOBS_AND_RETRIES)
     record SetKeyWindow(long millis) implements ShardCommand {}
 
-    /** Replaces the size at which the shard evicts, because the smallest heap of a member has changed. */
+    /** Replaces the size at which the shard evicts, because the heap budget leaves it more or less. */
     @Added(level = Levels.WORK_FROM_WRITES)
     record SetLimit(long maxBytes) implements ShardCommand {}
+
+    /** Evicts finished work down to a size. Without {@code alsoRetained}, it evicts only spare rows. */
+    @Added(level = Levels.ONE_BUDGET)
+    record Evict(long maxBytes, boolean alsoRetained) implements ShardCommand {}
 
     /** Removes idempotency keys that no caller can send again. */
     @Added(level = Levels.EVICTION)

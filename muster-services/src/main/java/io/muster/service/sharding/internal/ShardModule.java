@@ -6,6 +6,7 @@ import io.muster.MusterNode;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.Evictable;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * The groups and drivers of all shards on one node. It runs if any service with a {@link ShardPart} does. A client has
  * no drivers.
  */
-public final class ShardModule implements ServiceModule, ProblemSource {
+public final class ShardModule implements ServiceModule, ProblemSource, Evictable.Source {
     private final ShardLayout layout;
     private final Stalls stalls;
     private final Map<ShardId, ShardState> states = new TreeMap<>();
@@ -99,11 +100,7 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         Shards shards = now.shards();
         MusterNode node = shards.node();
         Map<String, ShardRunner> runners = now.runners();
-        HeapCheck.warning(
-                        node.config(),
-                        states.size(),
-                        HeapBudget.of(node).heap(),
-                        shards.limit().refusesAt())
+        HeapCheck.warning(node.config(), states.size(), HeapBudget.of(node).heap())
                 .ifPresent(text -> Driver.LOG.log(Level.WARNING, text));
         for (ShardRunner runner : runners.values()) {
             String label = "{group=\"" + runner.id().name() + "\"}";
@@ -113,7 +110,10 @@ public final class ShardModule implements ServiceModule, ProblemSource {
             shards.usages().export(runner.id());
             runner.start();
         }
-        node.telemetry().gauge("muster_shard_max_bytes", shards::maxBytes);
+        node.telemetry().gauge("muster_shard_max_bytes", () -> layout.all().stream()
+                .mapToLong(id -> shards.limit(id).maxBytes())
+                .max()
+                .orElseThrow());
         node.telemetry().gauge("muster_shards_led", () -> runners.keySet().stream()
                 .filter(node::isLeader)
                 .count());
@@ -150,11 +150,38 @@ public final class ShardModule implements ServiceModule, ProblemSource {
         }
     }
 
-    /** Returns what each shard holds in this node's replica. It is cheap, and it never waits for another node. */
+    /**
+     * Returns what each shard holds in this node's replica, with the limit that it reaches if all grow alike. It is
+     * cheap, and it never waits for another node.
+     */
     public Map<ShardId, ShardUsage> usage() {
+        Shards shards = started().shards();
+        HeapBudget heap = HeapBudget.of(shards.node());
+        long held = Math.max(1, layout.all().stream().filter(shards::holds).count());
+        long room = (long) ((heap.total() - heap.occupied()) / HeapCheck.HEAP_PER_BYTE / held);
         Map<ShardId, ShardUsage> usage = new TreeMap<>();
-        layout.all().forEach(id -> usage.put(id, started().shards().usages().peek(id)));
+        for (ShardId id : layout.all()) {
+            ShardUsage own = shards.usages().peek(id);
+            usage.put(
+                    id,
+                    shards.limit(id).isDerived()
+                            ? own.limitedTo(Math.max(HeapBudget.GROUP_BYTES_MIN, own.occupied() + room))
+                            : own);
+        }
         return usage;
+    }
+
+    @Override
+    public List<Evictable> evictable() {
+        List<Evictable> all = new ArrayList<>();
+        for (ShardId id : states.keySet()) {
+            try {
+                started().shards().space(id).measure().ifPresent(all::add);
+            } catch (MusterException e) {
+                Driver.LOG.log(Level.DEBUG, () -> id.name() + " was not measured: " + e.getMessage());
+            }
+        }
+        return all;
     }
 
     /** Reports the shards that are nearly full. History that new work can evict does not count. */

@@ -148,13 +148,13 @@ final class ShardRunner {
 
     /** Warns at 80 % of the limit, and again only after the shard has been below 70 %. */
     private void warnIfNearlyFull() {
-        long percent = 100 * shards.usages().peek(id).occupied() / shards.maxBytes();
+        long percent = 100 * shards.usages().peek(id).occupied() / shards.maxBytes(id);
         if (percent >= NEARLY_FULL_PERCENT && !nearlyFull) {
             Driver.LOG.log(
                     Level.WARNING,
                     ServiceCodes.SHARD_NEARLY_FULL + " " + id.name() + " holds " + percent
                             + " % of muster.shard.max-bytes="
-                            + shards.maxBytes() + ", and refuses new work at 100 %: remove saved states and dead"
+                            + shards.maxBytes(id) + ", and refuses new work at 100 %: remove saved states and dead"
                             + " letters, shorten the retention of workflows, or raise the limit");
         }
         nearlyFull = percent >= (nearlyFull ? 70 : NEARLY_FULL_PERCENT);
@@ -186,7 +186,7 @@ final class ShardRunner {
             return false;
         }
         ShardCommand begin = new ShardCommand.Begin(
-                term, shards.layout().count(id.group()), shards.limit().refusesAt(), shards.keepsResults());
+                term, shards.layout().count(id.group()), shards.limit(id).ceiling(), shards.keepsResults());
         if (!(shards.call(id, begin, shards.options().withForward(false)) instanceof ShardReply.Done begun)) {
             return false;
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     /** The command level to which this build upgrades the shards automatically. */
-    static final int LEVEL = Levels.RUN_SECRETS;
+    static final int LEVEL = Levels.ONE_BUDGET;
 
     /**
      * The bits by which a recovery's number is shifted left to give {@code numberFloor}. That leaves room for a billion
@@ -65,6 +65,9 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
     private final PartTables[] weighed;
 
     private final ArrayDeque<ShardOutbox.Letter> toSelf = new ArrayDeque<>();
+
+    /** The size for the heap budget, which any thread may read. Apply never reads it. */
+    volatile long publishedBytes;
 
     /**
      * The tokens of the leaders that began a piece of work, and neither recorded an outcome nor withdrew the attempt.
@@ -126,6 +129,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             case ShardCommand.SetKeyWindow window -> Levels.JOBS_AND_RETRIES;
             case ShardCommand.SetClock set -> Levels.TIME_OF_DAY;
             case ShardCommand.SetLimit limit -> Levels.WORK_FROM_WRITES;
+            case ShardCommand.Evict evict -> Levels.ONE_BUDGET;
             case ShardCommand.ReleaseKeys release -> Levels.EVICTION;
             case ShardCommand.Relay relay when relay.afterGap() -> Levels.JOBS_AND_RETRIES;
             default -> 1;
@@ -166,6 +170,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                         outbox.receive(piece, now, letter -> run(letter.part(), letter.body(), entry));
                     case ShardCommand.SetKeyWindow window -> done(() -> keyWindow.set(window.millis()));
                     case ShardCommand.SetLimit limit -> done(() -> maxBytes.set(limit.maxBytes()));
+                    case ShardCommand.Evict evict -> done(() -> evict(evict, now));
                     case ShardCommand.ReleaseKeys release ->
                         done(() -> entry.publish(new ReleasedKeys(release.keys())));
                     case ShardCommand.Relayed relayed -> done(() -> outbox.remove(relayed.target(), relayed.last()));
@@ -185,6 +190,7 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
             run(letter.part(), letter.body(), entry);
         }
         makeRoom(now);
+        publishedBytes = bytes();
         return reply;
     }
 
@@ -222,6 +228,14 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
         }
     }
 
+    private void evict(ShardCommand.Evict evict, long now) {
+        boolean keeps = keepsResults.value() != 0;
+        boolean more = true;
+        for (int i = 0; finished != null && more && i < EVICTIONS_PER_ENTRY && bytes() > evict.maxBytes(); i++) {
+            more = evict.alsoRetained() ? finished.evict(now, keeps) : finished.evictSpare(now, keeps);
+        }
+    }
+
     /** Returns what the shard holds, given the limit and the clock of this node. */
     ShardUsage usage(long limit, long now) {
         ShardUsage usage = finished == null || currentLevel() < Levels.EVICTION
@@ -238,9 +252,8 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
                 .toList();
     }
 
-    /** Returns the limit that leaves room for {@code history} bytes beside all that must stay. */
-    long limitWith(long history) {
-        return usage(0, 0).occupied() + Math.max(history, finished == null ? 0 : finished.roomForFailures());
+    long spareBytes(long now) {
+        return finished == null ? 0 : finished.spare(Math.max(now, lastTime.value()), keepsResults.value() != 0);
     }
 
     long bytesOf(String part) {

@@ -67,30 +67,8 @@ final class ShardUpgrader {
                     new ShardCommand.SetKeyWindow(window),
                     shards.options().withForward(false));
         }
-        followHeap(tenure.id());
-    }
-
-    /**
-     * Logs a limit that has changed since this leader began, once the shard is near it. Where the budget is not
-     * enforced, the share bounds only the history, so the limit follows the other rows in steps.
-     */
-    private void followHeap(ShardId id) {
-        long share = shards.limit().evictsAt();
-        long max = shards.limit().refusesAt();
-        long wanted = share == max ? max : Math.min(max, shards.local(id, state -> state.limitWith(share)));
-        long logged = shards.local(id, ShardState::evictsAt);
-        long lower = Math.min(wanted, logged);
-        if (wanted != logged
-                && (wanted == max || Math.abs(wanted - logged) > share / 8)
-                && shards.bytes(id) >= lower - lower / 8
-                && (shards.local(id, ShardState::currentLevel) >= Levels.WORK_FROM_WRITES
-                        || allConfirm(Levels.WORK_FROM_WRITES, Duration.ZERO))) {
-            MemberLevels.raise(
-                    id.name(),
-                    () -> shards.call(
-                            id,
-                            new ShardCommand.SetLimit(wanted),
-                            shards.options().withForward(false)));
+        if (tenure.level() >= Levels.WORK_FROM_WRITES) {
+            shards.space(tenure.id()).logLimit();
         }
     }
 
@@ -102,18 +80,15 @@ final class ShardUpgrader {
         boolean atJobsLevel = current >= Levels.JOBS_AND_RETRIES
                 || excludesOldMembers(tenure)
                 || allConfirm(Levels.JOBS_AND_RETRIES, MemberLevels.WAIT);
-        if (atJobsLevel && allConfirm(ShardState.LEVEL, Duration.ZERO)) {
-            return ShardState.LEVEL;
+        if (!atJobsLevel) {
+            return 1;
         }
-        if (atJobsLevel && current < Levels.TIME_OF_DAY && allConfirm(Levels.TIME_OF_DAY, Duration.ZERO)) {
-            return Levels.TIME_OF_DAY;
+        for (int level = ShardState.LEVEL; level > current && level >= Levels.EVICTION; level--) {
+            if (allConfirm(level, Duration.ZERO)) {
+                return level;
+            }
         }
-        if (atJobsLevel && current < Levels.KEPT_FAILURES && allConfirm(Levels.KEPT_FAILURES, Duration.ZERO)) {
-            return Levels.KEPT_FAILURES;
-        }
-        return atJobsLevel && current < Levels.EVICTION && allConfirm(Levels.EVICTION, Duration.ZERO)
-                ? Levels.EVICTION
-                : atJobsLevel ? Levels.JOBS_AND_RETRIES : 1;
+        return Levels.JOBS_AND_RETRIES;
     }
 
     /**

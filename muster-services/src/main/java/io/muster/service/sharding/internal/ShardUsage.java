@@ -39,6 +39,10 @@ public record ShardUsage(
         return new ShardUsage(limit, used, 0, 0, 0, false, List.of(), 0);
     }
 
+    ShardUsage limitedTo(long max) {
+        return new ShardUsage(Math.min(limit, max), used, finished, evictable, journals, overflowed, holders, replies);
+    }
+
     ShardUsage withReplies(long bytes) {
         return new ShardUsage(limit, used, finished, evictable, journals, overflowed, holders, bytes);
     }

@@ -26,12 +26,13 @@ final class ShardUsages {
     }
 
     ShardUsage of(ShardState state) {
-        return state.usage(shards.maxBytes(), LogClock.now(shards.node().host()).toEpochMilli());
+        return state.usage(
+                shards.maxBytes(state.id()), LogClock.now(shards.node().host()).toEpochMilli());
     }
 
     /** Returns the usage of this node's replica of a shard, with 0 bytes used if there is no replica. */
     ShardUsage peek(ShardId id) {
-        return shards.peek(id, this::of, ShardUsage.of(shards.maxBytes(), 0));
+        return shards.peek(id, this::of, ShardUsage.of(shards.maxBytes(id), 0));
     }
 
     /** Returns the usage of a shard wherever it is. A local read may be a second old on a node without a replica. */

@@ -13,7 +13,6 @@ import io.muster.ServiceException;
 import io.muster.WriteOptions;
 import io.muster.codes.ServiceCodes;
 import io.muster.config.ClusterKeys;
-import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
@@ -57,7 +56,7 @@ final class Shards {
     private final Map<ShardId, Long> upgradeDeadlines = new ConcurrentHashMap<>();
     private final Map<ShardId, Integer> knownLevels = new ConcurrentHashMap<>();
     private final ShardLayout layout;
-    private final SizeLimit sizeLimit;
+
     private final FullShards full;
     private final WriteOptions options;
     private final Map<ShardId, Replica> replicas = new HashMap<>();
@@ -79,6 +78,7 @@ final class Shards {
 
     private record Replica(
             ShardState state,
+            ShardSpace space,
             ServiceGroup<ShardCommand, ShardReply> group,
             Map<ShardState.ForCallers, List<Wakeup>> callers) {}
 
@@ -86,18 +86,12 @@ final class Shards {
         this.node = node;
         this.layout = layout;
         this.options = WriteOptions.of(node.config().calls().writeTimeout());
-        this.sizeLimit = new SizeLimit(
-                node,
-                HeapBudget.Share.SHARDS,
-                ServiceKeys.SHARD_MAX_BYTES,
-                HeapCheck.cost(node.config(), layout.all().size()));
         this.placed = node.config().get(ClusterKeys.PLACEMENT_ENABLED);
         this.client = node.config().client();
         this.queries = new ShardQueries(node, this);
         queries.serve(RECORDED);
         this.usages = new ShardUsages(this);
-        this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> usages.of(state)
-                .charged());
+        this.charged = ShardQuery.ofState("shard", "bytes", Boolean.class, Long.class, (state, none) -> charged(state));
         queries.serve(charged);
         queries.serve(LEVEL);
         this.upgrader = new ShardUpgrader(this);
@@ -217,10 +211,10 @@ final class Shards {
      * reused only if it leaves room.
      */
     boolean hasRoom(ShardId id, long more, Duration limit) {
-        long maxBytes = maxBytes();
+        long maxBytes = limit(id).ceiling();
         boolean holds = holds(id);
         // Try the total size first: it is an upper bound of ShardUsage.charged(), and much cheaper to compute.
-        if (holds && peek(id, ShardState::bytes, Long.MAX_VALUE) <= maxBytes - Math.max(0, more)) {
+        if (holds && peek(id, ShardState::bytes, Long.MAX_VALUE) <= maxBytes(id) - Math.max(0, more)) {
             return true;
         }
         Size known = holds ? null : sizes.get(id);
@@ -243,10 +237,9 @@ final class Shards {
     private boolean hasRoomAfterCatchUp(ShardId id, long more) {
         Replica replica = replica(id);
         try {
-            return replica.group().group().read(Consistency.LINEARIZABLE, Driver.IDLE, () -> usages.of(replica.state())
-                                    .charged())
+            return replica.group().group().read(Consistency.LINEARIZABLE, Driver.IDLE, () -> charged(replica.state()))
                             + more
-                    <= maxBytes();
+                    <= limit(id).ceiling();
         } catch (MusterException noQuorum) {
             return false;
         }
@@ -254,7 +247,13 @@ final class Shards {
 
     /** Adds a shard, before this object is shared. */
     void add(ShardId id, ShardState state, ServiceState<ShardCommand, ShardReply> handler) {
-        replicas.put(id, new Replica(state, new ServiceGroup<>(node, id.name(), handler), new ConcurrentHashMap<>()));
+        replicas.put(
+                id,
+                new Replica(
+                        state,
+                        new ShardSpace(this, state),
+                        new ServiceGroup<>(node, id.name(), handler),
+                        new ConcurrentHashMap<>()));
     }
 
     /** Returns the node. */
@@ -267,12 +266,23 @@ final class Shards {
         return layout;
     }
 
-    long maxBytes() {
-        return sizeLimit.refusesAt();
+    /** Returns a shard's limit. Only a node with a replica knows how far the heap budget lowers it. */
+    long maxBytes(ShardId id) {
+        return holds(id) ? limit(id).maxBytes() : limit(id).ceiling();
     }
 
-    SizeLimit limit() {
-        return sizeLimit;
+    SizeLimit limit(ShardId id) {
+        return space(id).limit();
+    }
+
+    ShardSpace space(ShardId id) {
+        return replica(id).space();
+    }
+
+    /** Returns the size that callers compare with the fixed limit. It includes the room that the heap lacks. */
+    private long charged(ShardState state) {
+        ShardUsage usage = usages.of(state);
+        return usage.charged() + limit(state.id()).ceiling() - usage.limit();
     }
 
     FullShards full() {

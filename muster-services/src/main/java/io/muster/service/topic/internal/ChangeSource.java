@@ -4,7 +4,6 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.Group;
 import io.muster.MusterNode;
-import io.muster.OverloadedException;
 import io.muster.apply.ForwardingApplyContext;
 import io.muster.apply.WorkSource;
 import io.muster.codec.view.StateObject;
@@ -14,6 +13,7 @@ import io.muster.inspect.Rewindable;
 import io.muster.release.ApplicationBuild;
 import io.muster.release.ApplicationCode;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.WriteScope;
@@ -106,24 +106,32 @@ public final class ChangeSource
         List<WriteScope.Work> started;
         scope.open(context);
         try {
-            result = handler.apply(command, feeds.isEmpty() ? context : new Recording(context));
+            result =
+                    handler.apply(command, feeds.isEmpty() ? context : new Recording(context, handler.number(command)));
         } finally {
             started = scope.close();
         }
         if (!started.isEmpty() && !dropsWork && !WorkSource.of(handler).hasRolledBack()) {
             seenStarting.add(handler.number(command));
-            started.forEach(work -> keep(work, context));
+            started.forEach(work -> keep(work, context, handler.number(command)));
         }
         return result;
     }
 
-    private void keep(WriteScope.Work work, ApplyContext context) {
+    private void keep(WriteScope.Work work, ApplyContext context, int command) {
         int next = lastWork.index() == context.index() ? lastWork.ordinal() + 1 : 0;
-        // The position has no log time, which can go back.
-        lastWork = new EventPosition(0, context.index(), next, Recoveries.numberOf(context.term()));
+        // Log time can go back, so it does not order the positions.
+        lastWork = new EventPosition(
+                0,
+                context.index(),
+                next,
+                Recoveries.numberOf(context.term()),
+                context.time().toEpochMilli(),
+                0);
         outbox.add(
                 new EventOutbox.Target(work.name(), work.qualifier(), work.kind()),
-                new TopicCommand.Event(lastWork, work.value()));
+                new TopicCommand.Event(lastWork, work.value()),
+                command);
     }
 
     @Override
@@ -137,8 +145,13 @@ public final class ChangeSource
     }
 
     @Override
-    public boolean isBacklogFull() {
-        return outbox.workBytes() > outbox.bytesMax();
+    public boolean hasLargeBacklog() {
+        return outbox.bytes() > outbox.bytesMax();
+    }
+
+    @Override
+    public @Nullable String fullBacklog(byte[] command, boolean accepted) {
+        return outbox.fullTargets(handler.number(command), accepted);
     }
 
     /** Starts to deliver the jobs and workflows, and returns the action that stops it. */
@@ -164,17 +177,23 @@ public final class ChangeSource
                 event -> Arrays.mismatch(event.value().array(), prefix) == prefix.length);
     }
 
-    private void record(Object event, ApplyContext context) {
+    private void record(Object event, ApplyContext context, int command) {
         ordinal = index == context.index() ? ordinal + 1 : 0;
         index = context.index();
-        EventPosition position =
-                new EventPosition(context.time().toEpochMilli(), index, ordinal, Recoveries.numberOf(context.term()));
+        EventPosition position = new EventPosition(
+                context.time().toEpochMilli(),
+                index,
+                ordinal,
+                Recoveries.numberOf(context.term()),
+                context.time().toEpochMilli(),
+                0);
         for (Feed feed : feeds) {
             try {
                 if (feed.events.isInstance(event)) {
                     outbox.add(
                             new EventOutbox.Target(feed.topic, feed.type.name(), null),
-                            new TopicCommand.Event(position, feed.type.encodeEvent(event)));
+                            new TopicCommand.Event(position, feed.type.encodeEvent(event)),
+                            command);
                 }
             } catch (CommandRejectedException e) {
                 // The event is dropped: the write has already changed the state, so it cannot be refused.
@@ -186,18 +205,8 @@ public final class ChangeSource
         }
     }
 
-    /** Refuses new writes while the outbox is full, because dropping events would leave a gap. */
     @Override
     public @Nullable String fault(byte[] command) {
-        if (!feeds.isEmpty() && outbox.bytes() > outbox.bytesMax()) {
-            throw new OverloadedException(
-                    "the events that wait for their topics "
-                            + outbox.targets().stream()
-                                    .map(EventOutbox.Target::topic)
-                                    .toList(),
-                    Driver.IDLE,
-                    null);
-        }
         return handler.fault(command);
     }
 
@@ -371,8 +380,10 @@ public final class ChangeSource
     private final class Recording extends ForwardingApplyContext {
 
         private final ApplyContext context;
+        private final int command;
 
-        Recording(ApplyContext context) {
+        Recording(ApplyContext context, int command) {
+            this.command = command;
             this.context = context;
         }
 
@@ -384,7 +395,7 @@ public final class ChangeSource
         @Override
         public void publish(Object event) {
             super.publish(event);
-            record(event, this);
+            record(event, this, command);
         }
     }
 }

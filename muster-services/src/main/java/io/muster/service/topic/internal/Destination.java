@@ -1,5 +1,6 @@
 package io.muster.service.topic.internal;
 
+import io.muster.service.internal.EventPosition;
 import java.util.List;
 
 /** The service to which an {@link EventRelay} delivers. It takes each position once. Confined to that relay. */

@@ -4,6 +4,7 @@ import io.muster.MusterException;
 import io.muster.codec.view.Secrets;
 import io.muster.codec.view.SensitiveValues;
 import io.muster.codes.ServiceCodes;
+import io.muster.config.AcceptedWork;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.service.internal.Driver;
 import io.muster.service.internal.ServiceGroup;
@@ -181,6 +182,7 @@ final class DurableConsumer<T> {
         } catch (RuntimeException e) {
             throw new HandlerFailure(page.offset(position), e);
         }
+        AcceptedWork work = AcceptedWork.begin(topic.name());
         try {
             if (message.missed() > 0) {
                 Driver.LOG.log(
@@ -195,6 +197,7 @@ final class DurableConsumer<T> {
                     page.offset(position),
                     Secrets.masked(UserFailures.unlessCrash(e), SensitiveValues.in(message.value())));
         } finally {
+            work.end();
             // Clears any interrupt that the handler has left, which would end the consumer's loop. If the lock was
             // lost, the loop ends anyway.
             Thread.interrupted();

@@ -3,20 +3,25 @@ package io.muster.service.topic.internal;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.type.Added;
 import io.muster.config.HeapBudget;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceCodecs;
 import io.muster.service.internal.WriteScope;
 import io.muster.service.topic.internal.TopicCommand.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +34,9 @@ final class EventOutbox {
     private static final long BYTES_MAX = 32L << 20;
 
     private volatile long bytesMax = BYTES_MAX;
+
+    /** The multiple of the limit up to which accepted work may add to a backlog. */
+    private static final int ACCEPTED_FACTOR = 4;
 
     private static final int BATCH_BYTES = 128 << 10;
     private static final TypeCodec<Saved> CODEC = ServiceCodecs.of(Saved.class);
@@ -50,11 +58,18 @@ final class EventOutbox {
         }
     }
 
-    private final Map<Target, ArrayDeque<Event>> queues = new TreeMap<>(Comparator.comparing(Target::topic)
+    /** What waits for one target, and the numbers of the commands that are known to have added to it. */
+    private static final class Backlog {
+        final ArrayDeque<Event> events = new ArrayDeque<>();
+        final Set<Integer> commands = new HashSet<>();
+        long bytes;
+    }
+
+    private final Map<Target, Backlog> queues = new TreeMap<>(Comparator.comparing(Target::topic)
             .thenComparing(Target::type)
             .thenComparing(target -> String.valueOf(target.work)));
     private volatile long bytes;
-    private volatile long workBytes;
+    private boolean counted;
     private final List<Consumer<Target>> listeners = new CopyOnWriteArrayList<>();
 
     // The events removed while a backup is pending. The backup's copy of the topics may lack them.
@@ -69,24 +84,28 @@ final class EventOutbox {
         }
     }
 
+    /** Adds an event of the command with a number. */
+    synchronized void add(Target target, Event event, int command) {
+        queues.computeIfAbsent(target, unused -> new Backlog()).commands.add(command);
+        add(target, event);
+    }
+
     synchronized void add(Target target, Event event) {
-        ArrayDeque<Event> queue = queues.computeIfAbsent(target, unused -> new ArrayDeque<>());
+        Backlog backlog = queues.computeIfAbsent(target, unused -> new Backlog());
+        ArrayDeque<Event> queue = backlog.events;
         // Ignores duplicates, which arise when the repair of a diverged replica applies entries again.
         if (queue.isEmpty() || event.position().follows(queue.getLast().position())) {
             queue.add(event);
-            count(target, size(event));
+            count(backlog, size(event));
             if (queue.size() == 1) {
                 listeners.forEach(listener -> listener.accept(target));
             }
         }
     }
 
-    private synchronized void count(Target target, long change) {
-        if (target.work == null) {
-            bytes += change;
-        } else {
-            workBytes += change;
-        }
+    private synchronized void count(Backlog backlog, long change) {
+        backlog.bytes += change;
+        bytes += change;
     }
 
     /** Adds a listener that is told when a target begins to have events. It must not block. */
@@ -94,14 +113,34 @@ final class EventOutbox {
         listeners.add(listener);
     }
 
-    long workBytes() {
-        return workBytes;
+    /**
+     * Names the largest targets of a command if their backlog is full, or returns null. The targets of a write are
+     * known only after it has run, so all count to which the same command has added.
+     */
+    synchronized @Nullable String fullTargets(int command, boolean accepted) {
+        List<Map.Entry<Target, Backlog>> fed = queues.entrySet().stream()
+                .filter(each -> each.getValue().commands.contains(command))
+                .toList();
+        // Change streams and work each have the whole limit.
+        long waiting = Collections.max(fed.stream()
+                .collect(Collectors.partitioningBy(
+                        each -> each.getKey().work == null, Collectors.summingLong(each -> each.getValue().bytes)))
+                .values());
+        long max = accepted ? ACCEPTED_FACTOR * bytesMax : bytesMax;
+        return waiting <= max
+                ? null
+                : fed.stream()
+                        .sorted(Comparator.comparingLong(each -> -each.getValue().bytes))
+                        .limit(3)
+                        .map(each -> each.getKey().topic)
+                        .toList()
+                        .toString();
     }
 
     synchronized boolean holds(Predicate<Target> targets, Predicate<Event> events) {
         return queues.entrySet().stream()
                 .anyMatch(queue -> targets.test(queue.getKey())
-                        && queue.getValue().stream().anyMatch(events));
+                        && queue.getValue().events.stream().anyMatch(events));
     }
 
     private static long size(Event event) {
@@ -122,10 +161,11 @@ final class EventOutbox {
 
     /** Removes the events up to and including {@code relayed}, and returns the next batch of the rest. */
     synchronized List<Event> after(Target target, EventPosition relayed) {
-        ArrayDeque<Event> queue = Objects.requireNonNullElseGet(queues.get(target), ArrayDeque::new);
-        while (!queue.isEmpty() && !queue.getFirst().position().follows(relayed)) {
+        Backlog backlog = Objects.requireNonNullElseGet(queues.get(target), Backlog::new);
+        ArrayDeque<Event> queue = backlog.events;
+        while (!queue.isEmpty() && !queue.getFirst().position().isLoggedAfter(relayed)) {
             Event removed = queue.remove();
-            count(target, -size(removed));
+            count(backlog, -size(removed));
             if (retaining) {
                 retained.add(new Saved(target, removed));
             }
@@ -147,23 +187,27 @@ final class EventOutbox {
 
     synchronized List<Saved> copy() {
         List<Saved> all = new ArrayList<>(retained);
-        queues.forEach((target, queue) -> queue.forEach(event -> all.add(new Saved(target, event))));
+        queues.forEach((target, queue) -> queue.events.forEach(event -> all.add(new Saved(target, event))));
         return all;
     }
 
     synchronized void replace(List<Saved> all) {
         queues.clear();
         bytes = 0;
-        workBytes = 0;
+
         all.forEach(saved -> add(saved.target, saved.event));
     }
 
-    /** Returns the size of the events, and that of the work, beyond which writes are refused. Apply never reads it. */
+    /** Returns the size of a backlog beyond which writes are refused. Apply never reads it. */
     long bytesMax() {
         return bytesMax;
     }
 
-    void limitBy(HeapBudget heap) {
+    synchronized void limitBy(HeapBudget heap) {
+        if (!counted) {
+            counted = true;
+            var unused = heap.open(this::bytes, false);
+        }
         bytesMax = heap.buffer(BYTES_MAX);
     }
 }

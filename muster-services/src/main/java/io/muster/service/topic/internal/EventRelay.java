@@ -1,10 +1,13 @@
 package io.muster.service.topic.internal;
 
+import io.muster.ClusterStatus;
 import io.muster.Consistency;
 import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.config.HeapBudget;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.EventPosition;
+import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Waits;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.internal.stalls.WorkKind;
@@ -29,6 +32,8 @@ final class EventRelay {
 
     /** When each failing target may be tried again, even if new events wake the relay earlier. */
     private final Map<EventOutbox.Target, Long> failing = new LinkedHashMap<>();
+
+    private long confirmedTerm;
 
     EventRelay(MusterNode node, Group group, EventOutbox outbox, Destination destination, Stalls stalls) {
         this.node = node;
@@ -80,19 +85,40 @@ final class EventRelay {
     /** Removes what has arrived, and sends one batch if this node leads. Returns whether to continue at once. */
     private boolean advance(EventOutbox.Target target, boolean leads) {
         List<TopicCommand.Event> oldest = outbox.after(target, EventPosition.START);
-        EventPosition relayed = destination.received(target, oldest);
-        if (outbox.after(target, relayed).isEmpty() || !leads) {
-            return !oldest.isEmpty() && !oldest.getLast().position().follows(relayed);
+        EventPosition relayed = destination.received(target, reaching(oldest, node.glance(group.name())));
+        boolean allArrived = !oldest.isEmpty() && !oldest.getLast().position().isLoggedAfter(relayed);
+        if (outbox.after(target, relayed).isEmpty() || !leads || allArrived) {
+            return allArrived;
         }
         // Take the events inside a read of the group. The group refuses reads while a switch of releases may still
         // drop writes that this replica has replayed.
         List<TopicCommand.Event> events =
                 group.read(Consistency.LOCAL, Driver.IDLE, () -> outbox.after(target, relayed));
-        if (!events.isEmpty()) {
-            outbox.after(
-                    target, events.get(destination.deliver(target, events) - 1).position());
+        ClusterStatus status = node.glance(group.name());
+        if (!status.inLeaderRole()) {
+            return false;
+        }
+        if (status.term() != confirmedTerm) {
+            // From here on, the commit index covers all that earlier leaders have delivered.
+            confirmedTerm = group.read(Consistency.LINEARIZABLE, Driver.IDLE, status::term);
+        } else if (!events.isEmpty()) {
+            int count = destination.deliver(target, reaching(events, status));
+            outbox.after(target, events.get(count - 1).position());
         }
         return true;
+    }
+
+    /** Adds the group's index to the events since its last recovery. A lagging replica thus keeps them longer. */
+    private static List<TopicCommand.Event> reaching(List<TopicCommand.Event> events, ClusterStatus status) {
+        long recovery = Recoveries.numberOf(status.term());
+        long last = events.isEmpty() ? 0 : events.getLast().position().index();
+        long reached = Math.max(last, status.commitIndex());
+        return events.stream()
+                .map(event -> event.position().recovery() == recovery
+                        ? new TopicCommand.Event(
+                                event.position().with(event.position().time(), reached), event.value())
+                        : event)
+                .toList();
     }
 
     private void clearFailure(EventOutbox.Target target) {

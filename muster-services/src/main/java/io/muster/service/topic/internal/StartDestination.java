@@ -1,10 +1,10 @@
 package io.muster.service.topic.internal;
 
 import io.muster.MusterNode;
-import io.muster.service.internal.Bytes;
+import io.muster.config.AcceptedWork;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.WriteScope;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Delivers the jobs and workflows that the writes of one group have requested. */
@@ -15,7 +15,7 @@ final class StartDestination implements Destination {
 
     // Only the leader delivers, so a position that another build has reached holds for a whole term.
     private long term;
-    private Bytes doubtful = Bytes.EMPTY;
+    private EventPosition doubtful = EventPosition.START;
 
     StartDestination(MusterNode node, String group, StartReceiver receiver) {
         this.node = node;
@@ -41,7 +41,12 @@ final class StartDestination implements Destination {
             doubtful = receiver.lastOfUnknownTypes(group);
             term = current;
         }
-        return receiver.deliver(channel(target), items(waiting), doubtful);
+        AcceptedWork work = AcceptedWork.begin(null);
+        try {
+            return receiver.deliver(channel(target), items(waiting), doubtful);
+        } finally {
+            work.end();
+        }
     }
 
     private String channel(EventOutbox.Target target) {
@@ -50,15 +55,7 @@ final class StartDestination implements Destination {
 
     private static List<StartReceiver.Item> items(List<TopicCommand.Event> events) {
         return events.stream()
-                .map(event -> new StartReceiver.Item(encode(event.position()), event.value()))
+                .map(event -> new StartReceiver.Item(event.position(), event.value()))
                 .toList();
-    }
-
-    private static Bytes encode(EventPosition position) {
-        return Bytes.of(ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)
-                .putLong(position.recovery())
-                .putLong(position.index())
-                .putInt(position.ordinal())
-                .array());
     }
 }

@@ -2,6 +2,7 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.GroupClock;
 import io.muster.service.internal.Levels;
 import io.muster.service.topic.Retention;
@@ -17,6 +18,17 @@ sealed interface TopicCommand {
         Relay within(long max) {
             return new Relay(topic, type, source, events, max);
         }
+    }
+
+    /** A publication by a consumer of the same topic. It may fill the topic to twice the bytes of its retention. */
+    @Added(level = Levels.ONE_BUDGET)
+    record Republish(Publish publish) implements TopicCommand {}
+
+    /** Removes about {@code bytes} of the messages from position {@code first} on, if no consumer needs them. */
+    @Added(level = Levels.ONE_BUDGET)
+    record Evict(String topic, long first, long bytes) implements TopicCommand {
+        /** Only raises the group's level, because no topic has this name. */
+        static final Evict NOTHING = new Evict("", 0, 0);
     }
 
     record Retain(String topic, String type, Retention retention) implements TopicCommand {}

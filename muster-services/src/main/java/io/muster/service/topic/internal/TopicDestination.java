@@ -4,6 +4,7 @@ import io.muster.ServiceException;
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.WriteScope;
@@ -52,7 +53,11 @@ final class TopicDestination implements Destination {
 
     @Override
     public EventPosition received(EventOutbox.Target target, List<TopicCommand.Event> waiting) {
-        return topics.local(() -> tables.relayed(target.topic(), source(target)));
+        EventPosition last = topics.local(() -> tables.relayed(target.topic(), source(target)));
+        return waiting.stream()
+                .map(TopicCommand.Event::position)
+                .takeWhile(position -> !position.isNewTo(last))
+                .reduce(EventPosition.START, (earlier, later) -> later);
     }
 
     @Override
@@ -61,6 +66,7 @@ final class TopicDestination implements Destination {
             typeCheck.accept(target);
         }
         List<TopicCommand.Event> events = target.work() == null ? ascending(target, waiting) : waiting;
+        events = topics.level() >= Levels.RETURNING_GROUPS ? events : untimed(target, events);
         while (events.size() > 1 && !topics.fits(relay(target, events))) {
             events = events.subList(0, events.size() / 2);
         }
@@ -81,6 +87,20 @@ final class TopicDestination implements Destination {
             Driver.LOG.log(Level.WARNING, refusal.getMessage());
         }
         throw refusal;
+    }
+
+    /** Returns events in the form that older members store, unless the topic would then skip them. */
+    private List<TopicCommand.Event> untimed(EventOutbox.Target target, List<TopicCommand.Event> events) {
+        EventPosition last = topics.read(() -> tables.relayed(target.topic(), source(target)));
+        EventPosition first = events.getFirst().position();
+        if (first.supersedes(last) && !first.follows(last)) {
+            // Throws unless all members support the level.
+            var unused = topics.call(TopicCommand.Evict.NOTHING);
+            return events;
+        }
+        return events.stream()
+                .map(event -> new TopicCommand.Event(event.position().with(0, 0), event.value()))
+                .toList();
     }
 
     /** Raises each log time that an operator has set back. The topic would take its event for a repetition. */

@@ -2,13 +2,18 @@ package io.muster.service.topic.internal;
 
 import io.muster.Consistency;
 import io.muster.Group;
+import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.OverloadedException;
 import io.muster.service.internal.CallContexts;
+import io.muster.service.internal.Evictable;
 import io.muster.service.internal.ServiceGroup;
 import io.muster.service.internal.ServiceModule;
 import io.muster.service.internal.ServiceState;
 import io.muster.service.internal.TimerDriver;
+import io.muster.service.internal.problems.Findings;
+import io.muster.service.internal.problems.HeapKeeper;
+import io.muster.service.internal.problems.ProblemSource;
 import io.muster.service.internal.stalls.Stalls;
 import io.muster.service.lock.Holder;
 import io.muster.service.lock.internal.LockService;
@@ -31,7 +36,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the group {@code muster-topics} and implements {@link Topics}. */
-public final class TopicModule implements ServiceModule, Topics {
+public final class TopicModule implements ServiceModule, Topics, Evictable.Source, ProblemSource {
     private final TopicTables tables = new TopicTables();
     private final ServiceState<TopicCommand, TopicReply> handler =
             new ServiceState<>("topics", TopicCommand.class, TopicReply.class, new TopicState(tables));
@@ -67,7 +72,7 @@ public final class TopicModule implements ServiceModule, Topics {
         Consumers consumers = new Consumers(locks.get(), new HandlerScope(contexts), stalls);
         TransientHub hub = new TransientHub(node, new HandlerScope(contexts));
         onStop.addAll(List.of(
-                group.startUpgrade(new TopicCommand.Upgrade()),
+                group.startUpgrade(new TopicCommand.Upgrade(), TopicCommand.Evict.NOTHING),
                 TimerDriver.start(
                         group,
                         new TopicCommand.Tick(),
@@ -80,6 +85,23 @@ public final class TopicModule implements ServiceModule, Topics {
             node.telemetry().gauge("muster_topics_bytes", tables::bytes);
         }
         running = new Running(group, new TopicQueries(group, tables), new TopicSpace(group, tables), consumers, hub);
+    }
+
+    @Override
+    public List<Evictable> evictable() {
+        try {
+            return running().space.measure();
+        } catch (MusterException unreadable) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public void findProblems(Findings findings) {
+        var group = running().group;
+        findings.add(
+                "cuts of topics",
+                () -> group.local(() -> HeapKeeper.cuts(group.node(), tables.cuts.rows(), "muster.topics.max-bytes")));
     }
 
     /** Starts to move the events of a group to their topics. A client leaves that to the members. */

@@ -3,6 +3,8 @@ package io.muster.service.topic.internal;
 import io.muster.ApplyContext;
 import io.muster.apply.Urgency;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
+import io.muster.service.internal.Evictable;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
@@ -14,6 +16,7 @@ import io.muster.service.topic.internal.TopicTables.Slot;
 import io.muster.service.topic.internal.TopicTables.Stored;
 import io.muster.service.topic.internal.TopicTables.Topic;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -42,13 +45,15 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     @Override
     public int level() {
-        return Levels.TIME_OF_DAY;
+        return Levels.ONE_BUDGET;
     }
 
     @Override
     public int level(TopicCommand command) {
         return switch (command) {
             case TopicCommand.SetClock it -> Levels.TIME_OF_DAY;
+            case TopicCommand.Evict it -> Levels.ONE_BUDGET;
+            case TopicCommand.Republish it -> Levels.ONE_BUDGET;
             case TopicCommand.Upgrade it -> Levels.LARGE_EVENTS;
             case TopicCommand.Piece it -> Levels.LARGE_EVENTS;
             case TopicCommand.Relay it ->
@@ -70,7 +75,20 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
             case TopicCommand.Upgrade() -> TopicReply.DONE;
             case TopicCommand.Piece it -> on(it.topic(), it.type(), context, () -> assemble(it, context));
             case TopicCommand.Publish it ->
-                on(it.topic(), it.type(), context, () -> append(it.topic(), it.values(), it.totalMax(), context));
+                on(
+                        it.topic(),
+                        it.type(),
+                        context,
+                        () -> append(it.topic(), it.values(), it.totalMax(), false, context));
+            case TopicCommand.Republish(var it) ->
+                on(it.topic(), it.type(), context, () -> append(it.topic(), it.values(), it.totalMax(), true, context));
+            case TopicCommand.Evict it -> {
+                Topic topic = state.topics.find(it.topic());
+                if (topic != null && topic.first() == it.first()) {
+                    evict(it.topic(), it.bytes(), context.time());
+                }
+                yield TopicReply.DONE;
+            }
             case TopicCommand.Relay it -> on(it.topic(), it.type(), context, () -> relay(it, context));
             case TopicCommand.Retain it -> on(it.topic(), it.type(), context, () -> retain(it));
             case TopicCommand.Join it -> on(it.topic(), it.type(), context, () -> join(it));
@@ -129,7 +147,8 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         return TopicReply.DONE;
     }
 
-    private TopicReply append(String name, List<Bytes> values, long totalMax, ApplyContext context) {
+    private TopicReply append(
+            String name, List<Bytes> values, long limitOfAll, boolean byConsumer, ApplyContext context) {
         Topic topic = state.topics.require(name);
         long size = values.stream()
                 .mapToLong(value -> value.size() + (long) TopicTables.OVERHEAD)
@@ -141,8 +160,15 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                     size + " bytes exceed the retention of topic '" + name + "', " + max
                             + " bytes: raise it, or publish less at once");
         }
+        max += byConsumer ? Math.min(max, Long.MAX_VALUE - max) : 0;
+        long totalMax = limitOfAll;
         if (state.bytes() + size > totalMax) {
-            removeHandled(name, context.time());
+            if (state.all.level() >= Levels.ONE_BUDGET) {
+                totalMax += makeRoom(name, Math.min(size, max - topic.bytes()), totalMax, context.time());
+                topic = state.topics.require(name);
+            } else {
+                removeHandled(name, context.time());
+            }
         }
         // Finds the oldest messages that must go. They are removed only if that makes enough room.
         long missing = Math.max(topic.bytes() + size - max, state.bytes() + size - totalMax);
@@ -157,7 +183,10 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                     Kind.FULL,
                     topic.bytes() + size - max >= state.bytes() + size - totalMax
                             ? "topic '" + name + "' (retention of " + max + " bytes; its consumers must catch up)"
-                            : "muster.topics.max-bytes (" + totalMax + " bytes)");
+                            : "muster.topics.max-bytes (" + limitOfAll + " bytes)");
+        }
+        if (keep > topic.first() && topic.bytes() + size <= max) {
+            noteCut(name, topic, context.time());
         }
         topic = removeBelow(name, topic, keep);
         long offset = topic.next();
@@ -173,7 +202,45 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         return TopicReply.done(state.offsets(name).offset(topic.next()));
     }
 
-    /** Makes room under the limit for all topics: trims from each other topic what all its consumers have handled. */
+    /**
+     * Evicts handled messages so that a topic can grow. Returns the handled bytes that the other topics keep in their
+     * reserves, which must not refuse the publication.
+     */
+    private long makeRoom(String growing, long growth, long totalMax, Instant now) {
+        long reserve = state.reserve(totalMax);
+        List<Evictable> holders = new ArrayList<>();
+        for (String name : state.topicsWithConsumers()) {
+            holders.add(state.evictable(name, reserve, (bytes, retained) -> evict(name, bytes, now)));
+        }
+        long missing = state.bytes() + growth - totalMax;
+        Evictable.free(holders, missing, missing);
+        long kept = 0;
+        for (String name : state.topicsWithConsumers()) {
+            kept += name.equals(growing) ? 0 : Math.min(reserve, state.unneeded(name));
+        }
+        return kept;
+    }
+
+    private void evict(String name, long bytes, Instant now) {
+        Topic topic = state.topics.require(name);
+        long keep = topic.first();
+        for (long left = Math.min(bytes, state.unneeded(name)); left > 0; keep++) {
+            left -= state.messages.require(new Slot(name, keep)).size();
+        }
+        if (keep > topic.first()) {
+            noteCut(name, topic, now);
+            removeBelow(name, topic, keep);
+            expire(name, now);
+        }
+    }
+
+    private void noteCut(String name, Topic topic, Instant now) {
+        if (state.all.level() >= Levels.ONE_BUDGET && !topic.retention().equals(Retention.DEFAULT)) {
+            state.cuts.put(name, now.toEpochMilli());
+        }
+    }
+
+    /** Makes room below command level 8: trims from each other topic what all its consumers have handled. */
     private void removeHandled(String except, Instant now) {
         for (String name : state.topicsWithConsumers()) {
             Topic topic = state.topics.require(name);
@@ -187,21 +254,29 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     private TopicReply relay(TopicCommand.Relay relay, ApplyContext context) {
         for (TopicCommand.Event event : relay.events()) {
-            if (event.position().compareTo(state.relayed(relay.topic(), relay.source())) > 0) {
-                TopicReply reply = append(relay.topic(), List.of(event.value()), relay.totalMax(), context);
+            EventPosition last = state.relayed(relay.topic(), relay.source());
+            if (isNew(event.position(), last)) {
+                TopicReply reply = append(relay.topic(), List.of(event.value()), relay.totalMax(), false, context);
                 if (reply.kind() != Kind.DONE) {
                     return reply;
                 }
-                state.sources.put(new Party(relay.topic(), relay.source()), event.position());
+                state.sources.put(
+                        new Party(relay.topic(), relay.source()),
+                        event.position().storedAfter(last));
                 state.pieces.remove(new Party(relay.topic(), relay.source()));
             }
         }
         return TopicReply.DONE;
     }
 
+    /** A position has a time only from command level 8 on. */
+    private static boolean isNew(EventPosition position, EventPosition last) {
+        return position.compareTo(last) > 0 || position.supersedes(last);
+    }
+
     private TopicReply assemble(TopicCommand.Piece piece, ApplyContext context) {
         EventPosition position = piece.part().position();
-        if (position.compareTo(state.relayed(piece.topic(), piece.source())) <= 0) {
+        if (!isNew(position, state.relayed(piece.topic(), piece.source()))) {
             return TopicReply.DONE;
         }
         Party key = new Party(piece.topic(), piece.source());
@@ -324,6 +399,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
                 .forEach(consumer -> state.checkpoints.remove(new Party(name, consumer)));
         state.expiry.cancel(name);
         state.jumps.remove(name);
+        state.cuts.remove(name);
         state.topics.remove(name);
         return TopicReply.DONE;
     }

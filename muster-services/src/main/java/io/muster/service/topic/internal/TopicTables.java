@@ -2,6 +2,8 @@ package io.muster.service.topic.internal;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
+import io.muster.service.internal.Evictable;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Recoveries;
 import io.muster.service.internal.Table;
@@ -11,6 +13,7 @@ import io.muster.service.topic.Retention;
 import io.muster.service.topic.TopicStatus;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -59,11 +62,22 @@ final class TopicTables {
     final Table<Party, EventPosition> sources = all.table("sources", Party.class, EventPosition.class);
     final Table<String, Offsets> jumps = all.table("offsets", String.class, Offsets.class);
     final Table<Party, TopicCommand.Event> pieces = all.table("pieces", Party.class, TopicCommand.Event.class);
+
+    /** The log time at which each topic last lost messages within a retention that the application has set. */
+    final Table<String, Long> cuts = all.table("cuts", String.class, Long.class);
+
     final Recoveries recoveries = new Recoveries(all);
     final Timers<String> expiry = all.timers("expiry", String.class);
 
     private final Map<String, SortedMap<String, Long>> consumers = new TreeMap<>();
+    private final Map<String, Handled> handled = new HashMap<>();
     private volatile long bytes;
+
+    /** The position below which all consumers of a topic have handled its messages, and the size of those. */
+    private static final class Handled {
+        long below;
+        long bytes;
+    }
 
     TopicTables() {
         topics.index(this::topicChanged);
@@ -74,7 +88,57 @@ final class TopicTables {
             } else if (ofTopic.remove(key.name) != null && ofTopic.isEmpty()) {
                 consumers.remove(key.topic);
             }
+            checkpointMoved(key.topic);
         });
+        messages.index((slot, before, after) -> {
+            Handled known = handled.get(slot.topic);
+            if (known != null && slot.offset < known.below) {
+                known.bytes += (after == null ? 0 : after.size()) - (before == null ? 0 : before.size());
+            }
+        });
+    }
+
+    private void checkpointMoved(String name) {
+        if (consumers(name).isEmpty()) {
+            handled.remove(name);
+            return;
+        }
+        Handled known = handled.computeIfAbsent(name, first -> new Handled());
+        long below = Collections.min(consumers(name).values());
+        // A snapshot loads the checkpoints before the messages and the topics.
+        Topic topic = topics.find(name);
+        if (topic != null) {
+            for (long at = Math.max(topic.first, Math.min(below, known.below));
+                    at < Math.max(below, known.below);
+                    at++) {
+                known.bytes += Long.signum(below - known.below)
+                        * messages.require(new Slot(name, at)).size();
+            }
+        }
+        known.below = below;
+    }
+
+    /** Returns the size of the messages that nobody waits for: the handled ones, or all of an unread TRIM topic. */
+    long unneeded(String name) {
+        Handled known = handled.get(name);
+        if (known != null) {
+            return known.bytes;
+        }
+        Topic topic = topics.find(name);
+        return topic != null && topic.retention.policy() == Retention.Policy.TRIM ? topic.bytes : 0;
+    }
+
+    /** Returns the part of a limit that no other topic can take from one. */
+    long reserve(long limit) {
+        return limit / 8 / Math.max(8, topics.size());
+    }
+
+    /** Returns what a topic can give up beyond a reserve. */
+    Evictable evictable(String name, long reserve, Evictable.Evictor evictor) {
+        long size = Math.max(0, unneeded(name) - reserve);
+        return topics.require(name).retention.equals(Retention.DEFAULT)
+                ? new Evictable(size, 0, evictor)
+                : new Evictable(0, size, evictor);
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the applier writes.

@@ -6,6 +6,7 @@ import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codec.view.JsonValues;
+import io.muster.config.AcceptedWork;
 import io.muster.duty.ExponentialBackoff;
 import io.muster.platform.DeferredTypes;
 import io.muster.service.internal.Bytes;
@@ -200,6 +201,7 @@ public final class ActivityType implements RecordedArguments.Callee {
     public Bytes attempt(Bytes encoded, Attempt context) throws Exception {
         Object value;
         CurrentActivity.set(context);
+        AcceptedWork work = AcceptedWork.begin(null);
         try {
             Attempt.Environment environment = context.environment();
             value = environment
@@ -210,6 +212,7 @@ public final class ActivityType implements RecordedArguments.Callee {
                             () -> InternalCallers.<@Nullable Object>run(
                                     () -> body.call(arguments.decode(encoded.array()))));
         } finally {
+            work.end();
             CurrentActivity.set(null);
         }
         try {

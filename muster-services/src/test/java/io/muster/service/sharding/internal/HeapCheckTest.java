@@ -15,7 +15,8 @@ class HeapCheckTest {
 
     @Test
     void theWarningNamesTheKeysIfFullShardsAndKeysExceedTheHeap() {
-        String text = warning(717, Map.of());
+        assertEquals("", warning(717, Map.of()));
+        String text = warning(717, Map.of("muster.shard.max-bytes", "32MiB"));
         assertTrue(text.contains("muster.limits.heap"), text);
 
         assertTrue(
@@ -23,7 +24,8 @@ class HeapCheckTest {
                 text);
         assertEquals("", warning(1434, Map.of()));
         assertEquals("", warning(717, Map.of("muster.shard.max-bytes", "16MiB")));
-        assertTrue(warning(1434, Map.of("muster.idempotency.max-bytes", "1GiB")).contains("1024 MiB"));
+        assertTrue(warning(1434, Map.of("muster.shard.max-bytes", "32MiB", "muster.idempotency.max-bytes", "1GiB"))
+                .contains("1024 MiB"));
     }
 
     @Test
@@ -31,6 +33,8 @@ class HeapCheckTest {
         String text = warning(
                 256,
                 Map.of(
+                        "muster.shard.max-bytes",
+                        "32MiB",
                         "muster.placement.enabled",
                         "true",
                         "muster.node.id",

@@ -11,6 +11,7 @@ import io.muster.Preset;
 import io.muster.WriteOptions;
 import io.muster.service.Service;
 import io.muster.service.Services;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.topic.TopicMessage;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.process.Await;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.topic.TopicStatus;
 import java.util.List;
 import java.util.Map;
@@ -104,5 +105,34 @@ class TopicStateTest {
         apply(new TopicCommand.Relay(TOPIC, TYPE, "default", List.of(event, event), ROOM));
 
         assertEquals(2, tables.status(TOPIC, TYPE).nextOffset());
+    }
+
+    private long handledAfterAnotherTopicFillsTheLimit(int level) {
+        tables.all.reach(level);
+        apply(new TopicCommand.Join(TOPIC, TYPE, "mailer"));
+        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE, VALUE), ROOM));
+        apply(new TopicCommand.Commit(TOPIC, "mailer", 0, 2));
+        apply(new TopicCommand.Publish("other", TYPE, List.of(Bytes.of(new byte[(int) ROOM - 200])), ROOM));
+        return tables.page(TOPIC, 0, 10).messages().size();
+    }
+
+    @Test
+    void aSmallTopicKeepsItsMessagesAtTheLimit() {
+        assertEquals(2, handledAfterAnotherTopicFillsTheLimit(8));
+    }
+
+    @Test
+    void entriesBelowLevel8StillEmptyTheOtherTopics() {
+        assertEquals(0, handledAfterAnotherTopicFillsTheLimit(6));
+    }
+
+    @Test
+    void anEvictionSparesWhatASeekHasMadeUnhandled() {
+        apply(new TopicCommand.Join(TOPIC, TYPE, "mailer"));
+        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE, VALUE, VALUE), ROOM));
+        apply(new TopicCommand.Commit(TOPIC, "mailer", 0, 3));
+        apply(new TopicCommand.Seek(TOPIC, "mailer", 1));
+        apply(new TopicCommand.Evict(TOPIC, 0, ROOM));
+        assertEquals(1, tables.status(TOPIC, TYPE).firstOffset());
     }
 }

@@ -5,8 +5,8 @@ import io.muster.Consistency;
 import io.muster.NoQuorumException;
 import io.muster.OverloadedException;
 import io.muster.ServiceException;
-import io.muster.service.internal.Bytes;
 import io.muster.service.internal.Driver;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.StartReceiver;
 import io.muster.service.internal.Waits;
@@ -22,10 +22,8 @@ import io.muster.service.workflow.internal.journal.state.JournalReply;
 import io.muster.service.workflow.internal.journal.state.JournalState;
 import io.muster.service.workflow.internal.journal.state.RunKey;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -47,16 +45,16 @@ record JournalReceiver(
         JournalStarter starter,
         @Nullable Starts external)
         implements StartReceiver {
-    private record Pending(int index, Bytes position, ShardId shard, RunKey key, UUID runId, StoredStart start) {}
+    private record Pending(
+            int index, EventPosition position, ShardId shard, RunKey key, UUID runId, StoredStart start) {}
 
     /** Returns the items that their shards are not known to have. */
     private Stream<Pending> missing(String channel, List<Item> items, Consistency level) {
-        Map<ShardId, Bytes> received = new TreeMap<>();
+        Map<ShardId, EventPosition> received = new TreeMap<>();
         return IntStream.range(0, items.size())
                 .mapToObj(i -> pending(i, items.get(i)))
-                .filter(each -> each.position.compareTo(
-                                received.computeIfAbsent(each.shard, shard -> last(shard, channel, level)))
-                        > 0);
+                .filter(each -> each.position.isNewTo(
+                        received.computeIfAbsent(each.shard, shard -> last(shard, channel, level))));
     }
 
     private Pending pending(int index, Item item) {
@@ -65,8 +63,8 @@ record JournalReceiver(
         return new Pending(index, item.position(), engine.shard(key), key, requested.runId(), requested.start());
     }
 
-    private Bytes last(ShardId shard, String channel, Consistency level) {
-        return Objects.requireNonNullElse(client.read(shard, level, JournalQueries.RECEIVED, channel), Bytes.EMPTY);
+    private EventPosition last(ShardId shard, String channel, Consistency level) {
+        return EventPosition.decode(client.read(shard, level, JournalQueries.RECEIVED, channel));
     }
 
     @Override
@@ -78,7 +76,7 @@ record JournalReceiver(
     }
 
     @Override
-    public Bytes lastOfUnknownTypes(String group) {
+    public EventPosition lastOfUnknownTypes(String group) {
         List<String> known = engine.catalog().names().stream()
                 .map(type -> StartReceiver.channel(group, type, ""))
                 .toList();
@@ -86,13 +84,14 @@ record JournalReceiver(
                 .flatMap(channels -> channels.positions().entrySet().stream())
                 .filter(channel -> channel.getKey().startsWith(group + "/")
                         && known.stream().noneMatch(channel.getKey()::startsWith))
-                .map(Map.Entry::getValue)
-                .max(Comparator.naturalOrder())
-                .orElse(Bytes.EMPTY);
+                .map(channel -> EventPosition.decode(channel.getValue()))
+                .sorted()
+                .reduce((earlier, later) -> later.storedAfter(earlier))
+                .orElse(EventPosition.START);
     }
 
     @Override
-    public int deliver(String channel, List<Item> items, Bytes doubtful) {
+    public int deliver(String channel, List<Item> items, EventPosition doubtful) {
         // A shard skips a repetition by itself, but an external start precedes that check.
         List<Pending> missing = missing(channel, items, external == null ? Consistency.LOCAL : Consistency.LINEARIZABLE)
                 .toList();
@@ -105,7 +104,7 @@ record JournalReceiver(
         // An external engine knows only the last start of a key, so each of its starts is recorded at once.
         for (int count = external == null || first.job() ? missing.size() : 1; ; count /= 2) {
             try {
-                send(channel, missing.subList(0, count), type == null ? Bytes.EMPTY : doubtful);
+                send(channel, missing.subList(0, count), type == null ? EventPosition.START : doubtful);
                 return count == missing.size() ? items.size() : missing.get(count).index;
             } catch (OverloadedException | CommandRejectedException tooMany) {
                 if (count == 1) {
@@ -116,11 +115,12 @@ record JournalReceiver(
     }
 
     /** Sends one command to each shard. A second one could overtake the first, whose starts would then be skipped. */
-    private void send(String channel, List<Pending> starts, Bytes doubtful) {
+    private void send(String channel, List<Pending> starts, EventPosition doubtful) {
         Map<ShardId, List<Pending>> byShard =
                 starts.stream().collect(Collectors.groupingBy(Pending::shard, TreeMap::new, Collectors.toList()));
         byShard.forEach((shard, share) -> {
             client.raiseLevel(shard, Levels.WORK_FROM_WRITES);
+            requireLevelIfReturned(channel, share.getFirst());
             engine.sensitive().reportTo(shard);
             long bytes = share.stream()
                     .mapToLong(each -> each.start.input().size() + JournalRoom.ROW_BYTES)
@@ -145,6 +145,16 @@ record JournalReceiver(
         var unused = Waits.result(all.thenApply(done -> true));
     }
 
+    /** Throws if a shard would take the start of a returned group for a repetition. */
+    private void requireLevelIfReturned(String channel, Pending first) {
+        if (!client.hasLevel(first.shard, Levels.RETURNING_GROUPS)) {
+            EventPosition last = last(first.shard, channel, Consistency.LINEARIZABLE);
+            if (first.position.supersedes(last) && !first.position.follows(last)) {
+                client.requireLevel(first.shard, Levels.RETURNING_GROUPS, "work from a group that was retired before");
+            }
+        }
+    }
+
     /** Takes the bytes of an existing execution with an equal input. They differ once its class has gained a field. */
     private StoredStart withKnownInput(Pending pending) {
         StoredStart start = pending.start;
@@ -161,7 +171,7 @@ record JournalReceiver(
                 .orElse(start);
     }
 
-    private JournalCommand.Requested request(Pending pending, Bytes doubtful) {
+    private JournalCommand.Requested request(Pending pending, EventPosition doubtful) {
         StoredStart stored = withKnownInput(pending);
         StoredStart ordered = stored.revised(
                 stored.version(),
@@ -169,12 +179,12 @@ record JournalReceiver(
                 stored.options().queue(),
                 engine.catalog().monitor().nextOrder());
         String refusal = null;
-        if (pending.position.compareTo(doubtful) <= 0) {
+        if (!pending.position.isNewTo(doubtful)) {
             refusal = "another build may have started it under another name";
         } else if (external != null && !stored.job()) {
             try {
                 var unused = external.start(stored, pending.key.key(), "write/" + pending.runId);
-                return new JournalCommand.Requested(pending.position, pending.runId, null, null);
+                return JournalCommand.Requested.at(pending.position, pending.runId, null, null);
             } catch (ServiceException e) {
                 if (e.retryable()) {
                     throw e;
@@ -182,7 +192,7 @@ record JournalReceiver(
                 refusal = e.getMessage();
             }
         }
-        return new JournalCommand.Requested(
+        return JournalCommand.Requested.at(
                 pending.position,
                 pending.runId,
                 JournalCommand.Start.of(pending.key, ordered, starter.launch(ordered, null)),

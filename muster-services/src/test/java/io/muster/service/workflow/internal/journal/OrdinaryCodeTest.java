@@ -324,7 +324,7 @@ class OrdinaryCodeTest extends JournalFixture {
         assertEquals(2, metric("muster_shard_level"));
 
         old = restartAll("old");
-        assertEquals(3 * 7, metric("muster_shard_level"));
+        assertEquals(3 * 8, metric("muster_shard_level"));
         old.signal("go", "!");
         assertEquals("failed bob!", old.join(LIMIT));
         parked = workflows.handle(Scripted.class, "parked");

@@ -30,7 +30,7 @@ class RepairAcrossLevelsTest extends RetryFixture {
     private void finishUpgrade() {
         cluster.sim().restart("n3");
         pass(Duration.ofSeconds(5));
-        assertEquals(3 * 7, metric("muster_shard_level"));
+        assertEquals(3 * 8, metric("muster_shard_level"));
     }
 
     @Test

@@ -51,6 +51,20 @@ record ClosedEntry(
                                 .thenComparingLong(Terms::keyWindow)
                                 .thenComparing(Terms::rejected)
                                 .thenComparing(Terms::child)));
+
+        /** Returns whether the application has set the retention. */
+        boolean isRetained() {
+            return terms != null && terms.retention() != Terms.DEFAULT_MILLIS && isHistory();
+        }
+
+        /** Returns whether no retry needs these executions. */
+        boolean isHistory() {
+            return rank == Terms.Rank.UNKEYED || rank == Terms.Rank.KEYED;
+        }
+
+        boolean isSpare() {
+            return isHistory() && !isRetained();
+        }
     }
 
     /** Returns whether the execution has failed, other than by a rejection. */

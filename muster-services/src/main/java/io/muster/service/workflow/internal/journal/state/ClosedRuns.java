@@ -10,6 +10,7 @@ import io.muster.service.internal.Counter;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Rows;
 import io.muster.service.internal.ServiceCodecs;
+import io.muster.service.sharding.internal.PartTables;
 import io.muster.service.workflow.WorkflowState;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
@@ -27,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,9 +44,14 @@ public final class ClosedRuns extends Rows {
     private final String group;
     private final Counter allowance;
     private final SearchIndex search;
+    private final IntSupplier shardLevel;
+    private final SharedCauses causes;
     private final Map<WorkflowState, TreeMap<RunKey, ClosedEntry>> byState = new EnumMap<>(WorkflowState.class);
     private final TreeMap<ClosedEntry.Lane, TreeSet<ClosedEntry>> lanes = new TreeMap<>(ClosedEntry.Lane.ORDER);
     final ClosedSizes sizes = new ClosedSizes();
+
+    /** The sizes of the executions that are evicted first. */
+    final ClosedSizes spare = new ClosedSizes();
 
     /** The failed executions without the rejections, and without their attributes. */
     final SearchIndex failures = new SearchIndex();
@@ -81,10 +88,12 @@ public final class ClosedRuns extends Rows {
     }
 
     /** {@code allowance} is the replicated number of body bytes that do not count against the shard's limit. */
-    ClosedRuns(ClosedStore store, String group, Counter allowance, SearchIndex search) {
+    ClosedRuns(ClosedStore store, PartTables tables, Counter allowance, SearchIndex search) {
         this.search = search;
         this.store = store;
-        this.group = group;
+        this.group = tables.shard().name();
+        this.shardLevel = tables::level;
+        this.causes = new SharedCauses(tables);
         this.allowance = allowance;
     }
 
@@ -129,7 +138,7 @@ public final class ClosedRuns extends Rows {
     }
 
     JournalTables.Copy copy(ClosedEntry entry) {
-        return Objects.requireNonNull(BODIES.decode(row(entry).body().array()));
+        return Objects.requireNonNull(BODIES.decode(causes.unpack(row(entry).body())));
     }
 
     /**
@@ -197,10 +206,23 @@ public final class ClosedRuns extends Rows {
         Attachments.Kept staying = terms == null ? null : copy.kept().forCallers();
         boolean droppable = !copy.slots().isEmpty() || run.hasDetails() || !Objects.equals(copy.attached(), staying);
         boolean slims = droppable && terms != null && run.state() != WorkflowState.FAILED;
+        if (run.state() == WorkflowState.FAILED && listed && shardLevel.getAsInt() >= Levels.SHARED_CAUSES) {
+            body = causes.pack(body, copy, neighbour(key));
+        }
         int slimSize = slims ? BODIES.size(copy.slim()) : 0;
         Listing listing =
                 new Listing(run.origin().started(), run.extras().given().attributes());
         add(new Row(key, run.state(), expires, droppable, body, listed ? listing : null, terms, slimSize), listing);
+    }
+
+    /** Returns the body of the failure next to a key, which is usually of the same type, or empty bytes. */
+    private Bytes neighbour(RunKey key) {
+        NavigableSet<RunKey> failed = inState(WorkflowState.FAILED);
+        RunKey lower = failed.lower(key);
+        RunKey next = lower != null && lower.type().equals(key.type()) ? lower : failed.higher(key);
+        return next == null
+                ? Bytes.EMPTY
+                : row(Objects.requireNonNull(entry(next))).body();
     }
 
     /** Returns the lane of a row. The entries of a lane share one object. */
@@ -247,6 +269,13 @@ public final class ClosedRuns extends Rows {
     }
 
     void remove(ClosedEntry entry) {
+        if (entry.state() == WorkflowState.FAILED && !causes.isEmpty()) {
+            causes.release(row(entry).body());
+        }
+        unlist(entry);
+    }
+
+    private void unlist(ClosedEntry entry) {
         search.remove(entry.item(), entry.state());
         Objects.requireNonNull(byState.get(entry.state())).remove(entry.key());
         lanes.computeIfPresent(
@@ -262,6 +291,9 @@ public final class ClosedRuns extends Rows {
         digest += sign * entry.digest();
         size += sign;
         sizes.count(entry, sign);
+        if (entry.lane().isSpare()) {
+            spare.count(entry, sign);
+        }
         if (entry.isFailure()) {
             var item = new SearchIndex.Item(entry.item().started(), entry.key(), Collections.emptySortedMap());
             if (sign > 0) {
@@ -368,7 +400,7 @@ public final class ClosedRuns extends Rows {
 
     @Override
     protected void clear() {
-        all().forEach(this::remove);
+        all().forEach(this::unlist);
     }
 
     @Override

@@ -90,15 +90,6 @@ final class ClosedSizes {
         return 4 * oldFailures.weight(0) > all.weight(0);
     }
 
-    /** Returns a size of all closed executions at which the failures do not abound, even once all are old. */
-    long roomForFailures() {
-        return 5
-                * (oldFailures.weight(0)
-                        + failures.values().stream()
-                                .mapToLong(sum -> sum.weight(0))
-                                .sum());
-    }
-
     /** Returns the counted bytes that eviction could free at the log time {@code now}. */
     long evictable(long allowance, long now) {
         Sum left = new Sum();

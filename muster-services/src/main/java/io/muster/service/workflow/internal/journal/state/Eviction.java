@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * Decides what a shard keeps of its closed executions. A full shard first drops journals, then evicts the executions
  * with generated keys, and then shrinks the others to receipts. Children that their parents gave up come next. Failed
  * executions stay for their retention, which is extended if it is the default. During that extension they are evicted
- * last, unless they take more than a quarter of the bytes of all closed executions.
+ * last, unless they take more than a quarter of the bytes of all closed executions. From command level 8 on, the
+ * first three steps take all executions with the default retention before any other.
  */
 final class Eviction implements FinishedWork {
     /** How long a result is protected from eviction, for the callers that wait for it. */
@@ -80,21 +81,38 @@ final class Eviction implements FinishedWork {
     }
 
     @Override
-    public long roomForFailures() {
-        return closed.sizes.roomForFailures();
+    public long spare(long now, boolean keepsResults) {
+        long allowance = Math.max(0, tables.allowance.value() - closed.bodyBytes() + closed.spare.bodyBytes());
+        return keepsResults ? closed.spare.journals(allowance) : closed.spare.evictable(allowance, now);
+    }
+
+    @Override
+    public boolean evictSpare(long now, boolean keepsResults) {
+        return dropJournal(ClosedEntry.Lane::isSpare, now) || (!keepsResults && evictSpareResult(now));
+    }
+
+    private boolean evictSpareResult(long now) {
+        return evictOldest(Terms.Rank.UNKEYED, ClosedEntry.Lane::isSpare, now)
+                || evictOldest(Terms.Rank.KEYED, ClosedEntry.Lane::isSpare, now);
     }
 
     @Override
     public boolean evict(long now, boolean keepsResults) {
-        return dropJournal(lane -> lane.rank() == Terms.Rank.UNKEYED || lane.rank() == Terms.Rank.KEYED)
+        boolean spareFirst = shardLevel.getAsInt() >= Levels.ONE_BUDGET;
+        return (spareFirst
+                        && (closed.sizes.oldFailuresAbound()
+                                ? dropJournal(ClosedEntry.Lane::isSpare, now)
+                                        || evictOldest(Terms.Rank.OLD_FAILURE, now)
+                                : evictSpare(now, keepsResults)))
+                || dropJournal(ClosedEntry.Lane::isHistory, now)
                 || (closed.sizes.oldFailuresAbound() && evictOldest(Terms.Rank.OLD_FAILURE, now))
                 || (!keepsResults && (evictOldest(Terms.Rank.UNKEYED, now) || evictOldest(Terms.Rank.KEYED, now)))
-                || dropJournal(lane -> lane.rank() == Terms.Rank.GIVEN_UP)
+                || dropJournal(lane -> lane.rank() == Terms.Rank.GIVEN_UP, now)
                 || (!keepsResults && evictOldest(Terms.Rank.GIVEN_UP, now))
                 || evictOldest(Terms.Rank.OLD_FAILURE, now);
     }
 
-    private boolean dropJournal(Predicate<ClosedEntry.Lane> wanted) {
+    private boolean dropJournal(Predicate<ClosedEntry.Lane> wanted, long now) {
         ClosedEntry entry =
                 closed.bodiesCount() ? closed.first(lane -> lane.journal() && wanted.test(lane), OLDEST) : null;
         if (entry == null) {
@@ -102,6 +120,7 @@ final class Eviction implements FinishedWork {
         }
         JournalTables.Copy copy = closed.copy(entry);
         Terms terms = terms(entry, copy.execution());
+        noteCut(entry, now);
         closed.replace(entry, terms.rank() == entry.lane().rank() ? copy.slim() : copy, terms);
         return true;
     }
@@ -112,8 +131,18 @@ final class Eviction implements FinishedWork {
         return known != null ? known : Terms.of(entry.key(), run, false);
     }
 
+    private void noteCut(ClosedEntry entry, long now) {
+        if (entry.lane().isRetained() && shardLevel.getAsInt() >= Levels.ONE_BUDGET) {
+            tables.cuts.put(entry.key().type(), now);
+        }
+    }
+
     private boolean evictOldest(Terms.Rank rank, long now) {
-        ClosedEntry entry = closed.first(lane -> lane.rank() == rank, OLDEST);
+        return evictOldest(rank, lane -> true, now);
+    }
+
+    private boolean evictOldest(Terms.Rank rank, Predicate<ClosedEntry.Lane> wanted, long now) {
+        ClosedEntry entry = closed.first(lane -> lane.rank() == rank && wanted.test(lane), OLDEST);
         if (entry == null || entry.closed() + RESULT_MILLIS > now) {
             return false;
         }
@@ -128,6 +157,7 @@ final class Eviction implements FinishedWork {
         if (rank != Terms.Rank.OLD_FAILURE) {
             tables.evictedUntil.set(Math.max(tables.evictedUntil.value(), entry.expires()));
         }
+        noteCut(entry, now);
         remove(entry, now);
         tables.scheduleExpiry();
         return true;

@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codec.type.Added;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.queue.internal.Admission;
@@ -121,7 +122,21 @@ public sealed interface JournalCommand {
             Bytes position,
             UUID runId,
             @Nullable Start start,
-            @Nullable String refusal) {}
+            @Nullable String refusal,
+            @Added(level = Levels.RETURNING_GROUPS) long time,
+            @Added(level = Levels.RETURNING_GROUPS) long reached) {
+        /** Creates the start at a position. */
+        public static Requested at(
+                EventPosition position, UUID runId, @Nullable Start start, @Nullable String refusal) {
+            return new Requested(
+                    position.with(0, 0).encode(), runId, start, refusal, position.time(), position.reached());
+        }
+
+        EventPosition positionAt(int level) {
+            EventPosition untimed = EventPosition.decode(position);
+            return level >= Levels.RETURNING_GROUPS ? untimed.with(time, reached) : untimed;
+        }
+    }
 
     /** Brings permits from the home shard of a queue. */
     @Added(level = Levels.JOBS_AND_RETRIES)

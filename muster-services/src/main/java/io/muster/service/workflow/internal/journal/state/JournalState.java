@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal.state;
 
 import io.muster.codes.ServiceCodes;
 import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.Names;
 import io.muster.service.internal.Timers;
@@ -201,9 +202,10 @@ public final class JournalState implements PartLogic<JournalCommand, JournalRepl
 
     private JournalReply startOnce(JournalCommand.StartOnce once, PartContext<JournalCommand> context) {
         for (JournalCommand.Requested each : once.starts()) {
-            Bytes last = tables.channels.find(once.channel());
-            if (last == null || each.position().compareTo(last) > 0) {
-                tables.channels.put(once.channel(), each.position());
+            EventPosition last = EventPosition.decode(tables.channels.find(once.channel()));
+            EventPosition position = each.positionAt(context.level());
+            if (position.isNewTo(last)) {
+                tables.channels.put(once.channel(), position.storedAfter(last).encode());
                 JournalCommand.Start start = each.start();
                 if (start != null
                         && (each.refusal() != null

@@ -84,6 +84,9 @@ public final class JournalTables {
     /** The position of the last start of each channel. There is one channel for each group, workflow and queue. */
     final Table<String, Bytes> channels;
 
+    /** The log time at which each type last lost data within a retention that the application has set. */
+    final Table<String, Long> cuts;
+
     public final GroupClock clock;
 
     private final Map<Long, RunKey> bySerial = new HashMap<>();
@@ -141,7 +144,7 @@ public final class JournalTables {
         this.schedules = schedules;
         clock = tables.clock();
         allowance = tables.counter("allowance");
-        closed = new ClosedRuns(store, tables.shard().name(), allowance, search);
+        closed = new ClosedRuns(store, tables, allowance, search);
         attachments = new Attachments(tables);
         tickets = new TicketTable(tables);
         losses = new LossTable(tables);
@@ -159,6 +162,7 @@ public final class JournalTables {
         timers.coarsen(RETENTION);
         serials = tables.counter("serials");
         channels = tables.table("channels", String.class, Bytes.class, (channel, position) -> 0);
+        cuts = tables.table("cuts", String.class, Long.class, (type, time) -> 0);
         executions.index(this::indexExecution);
         slots.index((key, before, after) -> {
             if (after != null && after.phase() == Slot.Phase.DUE) {

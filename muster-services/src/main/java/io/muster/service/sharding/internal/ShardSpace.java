@@ -1,0 +1,84 @@
+package io.muster.service.sharding.internal;
+
+import io.muster.config.HeapBudget;
+import io.muster.service.internal.Evictable;
+import io.muster.service.internal.Levels;
+import io.muster.service.internal.LogClock;
+import io.muster.service.internal.SizeLimit;
+import io.muster.service.internal.config.ServiceKeys;
+import java.util.Optional;
+
+/** Connects one shard to the heap budget. This class is thread-safe. */
+final class ShardSpace {
+    /** The most heap that a row takes beyond its counted size. */
+    private static final int ROW_OVERHEAD = 400;
+
+    private final Shards shards;
+    private final ShardState state;
+    private final SizeLimit limit;
+
+    ShardSpace(Shards shards, ShardState state) {
+        this.shards = shards;
+        this.state = state;
+        this.limit = new SizeLimit(shards.node(), ServiceKeys.SHARD_MAX_BYTES, () -> state.publishedBytes);
+    }
+
+    SizeLimit limit() {
+        return limit;
+    }
+
+    /** Reports the replica's size to the budget, and returns what it can give up. */
+    Optional<Evictable> measure() {
+        if (!shards.holds(state.id())) {
+            state.publishedBytes = 0;
+            limit.measured(0, 0, 1);
+        }
+        return shards.peek(state.id(), same -> measureLocked(), Optional.empty());
+    }
+
+    private Optional<Evictable> measureLocked() {
+        long now = LogClock.now(shards.node().host()).toEpochMilli();
+        long bytes = state.bytes();
+        int level = state.currentLevel();
+        long evictable = state.usage(0, now).evictable();
+        long spare = Math.min(evictable, state.spareBytes(now));
+        long retained = Math.clamp(bytes - spare - HeapBudget.GROUP_BYTES_MIN, 0, evictable - spare);
+        double cost = Math.min(
+                HeapCheck.HEAP_PER_BYTE,
+                1 + (double) ROW_OVERHEAD * state.tables().rows() / Math.max(1, bytes));
+        state.publishedBytes = bytes;
+        limit.measured(bytes, spare + retained, cost);
+        return limit.isDerived()
+                ? Optional.of(new Evictable(
+                        (long) (cost * spare),
+                        (long) (cost * retained),
+                        (cut, alsoRetained) -> evict(level, bytes - (long) (cut / cost), alsoRetained)))
+                : Optional.empty();
+    }
+
+    private void evict(int level, long maxBytes, boolean alsoRetained) {
+        if (shards.leadingTerm(state.id()) == 0) {
+            return;
+        }
+        if (level >= Levels.ONE_BUDGET) {
+            write(new ShardCommand.Evict(maxBytes, alsoRetained));
+        } else if (level >= Levels.WORK_FROM_WRITES) {
+            write(new ShardCommand.SetLimit(maxBytes + 1));
+            write(new ShardCommand.SetLimit(limit.ceiling()));
+        }
+    }
+
+    /** Logs the derived limit while the shard is near it, so that apply knows when it is full. For the leader. */
+    void logLimit() {
+        long max = limit.maxBytes();
+        long wanted = state.publishedBytes >= max - max / 8 ? max : limit.ceiling();
+        long logged = shards.local(state.id(), ShardState::evictsAt);
+        if (wanted != logged && (wanted == limit.ceiling() || Math.abs(wanted - logged) > wanted / 32)) {
+            write(new ShardCommand.SetLimit(wanted));
+        }
+    }
+
+    private void write(ShardCommand command) {
+        var unused = shards.call(state.id(), command, shards.options().withForward(false));
+    }
+}
