@@ -27,5 +27,7 @@ ENV SERVER_HOST=0.0.0.0 SERVER_PORT=8080 MUSTER_NODE_HOST=0.0.0.0 MUSTER_DATA_DI
 USER 10001
 VOLUME /data
 EXPOSE 8080 9993
+# The JVM needs about 250 MiB beside the heap, so half of the memory is safe from 512 MiB on. In a larger container,
+# JDK_JAVA_OPTIONS=-Xmx... gives the heap more. The default initial heap is too small for the AOT cache.
 # No shell, so that SIGTERM reaches the JVM and the node transfers leadership.
-ENTRYPOINT ["java", "@/app/jvm.options", "-XX:MaxRAMPercentage=70", "-jar", "/app/muster-helidon-example.jar"]
+ENTRYPOINT ["java", "@/app/jvm.options", "-XX:InitialRAMPercentage=25", "-XX:MaxRAMPercentage=50", "-jar", "/app/muster-helidon-example.jar"]

@@ -4,6 +4,7 @@
 name: muster
 
 x-cluster: &cluster
+  JDK_JAVA_OPTIONS: -Xmx718m # 70 % of mem_limit
   MUSTER_PEERS: n1=n1:9993,n2=n2:9993,n3=n3:9993
   MUSTER_RELEASE: auto # lets a deployment change or delete a write
   MUSTER_AUTH_SECRET_FILE: /run/secrets/cluster
@@ -14,7 +15,7 @@ x-node: &node
     context: ../../muster-helidon-example/target
     dockerfile: ../../config/deploy/Dockerfile
   secrets: [cluster]
-  mem_limit: 1g
+  mem_limit: 1g # change -Xmx with it
   restart: unless-stopped
   stop_grace_period: 40s # muster.shutdown.grace + muster.shutdown.timeout + 15 s
 

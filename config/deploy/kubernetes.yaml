@@ -118,12 +118,14 @@ spec:
                   name: stock-cluster
                   key: admin-token
                   optional: true # without it the management API stays closed
+            - name: JDK_JAVA_OPTIONS
+              value: -Xmx1434m # 70 % of the memory limit
           resources:
             requests:
               cpu: 500m
               memory: 2Gi
             limits:
-              memory: 2Gi
+              memory: 2Gi # change -Xmx with it
           startupProbe: # allows ten minutes for replaying the log
             httpGet:
               path: /health/started

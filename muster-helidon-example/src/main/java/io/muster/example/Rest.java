@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Helpers for the REST resources: strict request parsing and JSON responses. */
 final class Rest {
+    /** Parsed JSON can take many times the heap of its text, so the limit of a body's size is not enough. */
+    private static final int JSON_TOKENS_MAX = 10_000;
+
     private Rest() {}
 
     /** Builds a response with a JSON object from alternating names and values. */
@@ -111,11 +114,19 @@ final class Rest {
     }
 
     static JsonObject body(@Nullable String text) {
-        try (var reader = Json.createReader(new StringReader(text == null ? "" : text))) {
-            return reader.readObject();
+        String json = text == null ? "" : text;
+        try (var parser = Json.createParser(new StringReader(json));
+                var reader = Json.createReader(new StringReader(json))) {
+            for (int tokens = 0; tokens < JSON_TOKENS_MAX && parser.hasNext(); tokens++) {
+                parser.next();
+            }
+            if (!parser.hasNext()) {
+                return reader.readObject();
+            }
         } catch (RuntimeException wrong) { // excessive nesting does not throw JsonException
             throw bad("the body is not a JSON object: " + wrong.getMessage());
         }
+        throw bad("the body has more than " + JSON_TOKENS_MAX + " JSON tokens: send only the fields of this route");
     }
 
     static String string(JsonObject body, String name) {

@@ -125,10 +125,7 @@ class KubernetesIT {
     }
 
     private static Path changedJar(Path directory) throws IOException {
-        for (Path source : ReleasedProgram.filesIn(Path.of("src/main"))) {
-            Files.createDirectories(directory.resolve(source).getParent());
-            Files.copy(source, directory.resolve(source));
-        }
+        ReleasedProgram.copyMain(Path.of("."), directory);
         Path counters = directory.resolve("src/main/java/io/muster/example/Counters.java");
         Files.writeString(
                 counters, Files.readString(counters).replace("0L), delta)", "0L), delta * " + CHANGED_STEP + ")"));

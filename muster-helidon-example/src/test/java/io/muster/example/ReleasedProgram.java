@@ -38,6 +38,15 @@ final class ReleasedProgram {
         testClasses = this.directory.resolve("target/test-classes");
     }
 
+    /** Adds the main sources and resources of a program to a directory. */
+    static void copyMain(Path program, Path directory) throws IOException {
+        for (Path source : filesIn(program.resolve("src/main"))) {
+            Path copy = directory.resolve(program.relativize(source));
+            Files.createDirectories(copy.getParent());
+            Files.copy(source, copy);
+        }
+    }
+
     /** Compiles the main sources of the program in a directory. */
     static ReleasedProgram compile(Path directory) throws IOException {
         ReleasedProgram program = new ReleasedProgram(directory);

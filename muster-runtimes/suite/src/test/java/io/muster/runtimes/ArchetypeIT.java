@@ -12,6 +12,8 @@ import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +78,7 @@ class ArchetypeIT {
             assertEquals("5\n", receive(new NodeClient(base + 1, TIMEOUT)).body());
             assertEquals(
                     "5\n", new NodeClient(base + 2, TIMEOUT).get("/stock/A1").body());
+            assertEquals("HTTP/1.1 413", announceBody(base + 1, (4 << 20) + 1));
         } finally {
             run(project, "bash", "cluster.sh", "stop");
         }
@@ -135,6 +138,16 @@ class ArchetypeIT {
             } finally {
                 Trees.kill(dev);
             }
+        }
+    }
+
+    /** Sends only the head of a request, and returns the start of the answer. */
+    private static String announceBody(int port, int bytes) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", port)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            String head = "POST /stock/A1?count=1 HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + bytes + "\r\n\r\n";
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8);
         }
     }
 
