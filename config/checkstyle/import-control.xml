@@ -217,7 +217,7 @@
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="write">
-      <allow pkg="io.muster.node.(env|peer|call|membership|write)" regex="true"/>
+      <allow pkg="io.muster.node.(env|peer|call|state|membership|write)" regex="true"/>
       <disallow pkg="io.muster.node"/>
     </subpackage>
     <subpackage name="loop">

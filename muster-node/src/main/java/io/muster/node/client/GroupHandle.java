@@ -193,7 +193,10 @@ public final class GroupHandle implements Group, RefusedIds {
      * The command id and the result future of a submitted write. If the write was rejected immediately, the future has
      * already failed.
      */
-    private record Submitted(CommandId id, CompletableFuture<CommandResult> future, @Nullable WriteCall open) {
+    private record Submitted(
+            CommandId id,
+            CompletableFuture<CommandResult> future,
+            @Nullable WriteCall open) {
         Submitted(CommandId id, MusterException refusal) {
             this(id, CompletableFuture.failedFuture(refusal), null);
         }

@@ -73,7 +73,7 @@ final class ApplyHandoff {
      * iteration. A follower wakes the thread at most once per tick, unless a read or a subscriber is waiting or many
      * entries are unapplied.
      *
-     * <p>If reads or queued writes are waiting or many entries are unapplied, the thread is also told to report its progress
+     * <p>If calls are waiting or many entries are unapplied, the thread is also told to report its progress
      * immediately.
      */
     void finish(boolean leads, boolean callsWait, Status status) {

@@ -46,7 +46,8 @@ public final class OverloadReport {
         if (paceNanos > 0 && (refused || waited >= WAIT_NANOS)) {
             Episode known = current(now);
             episode = new Episode(known == null ? now : known.began, now, paceNanos);
-            if ((loggedAt == null || now - loggedAt > LOG_NANOS) && warning(now) instanceof String text) {
+            String text = loggedAt == null || now - loggedAt > LOG_NANOS ? warning(now) : null;
+            if (text != null) {
                 loggedAt = now;
                 LOG.log(Level.WARNING, text);
             }

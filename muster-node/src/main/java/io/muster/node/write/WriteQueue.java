@@ -36,8 +36,7 @@ public final class WriteQueue {
     /** The time for an answer to reach its caller is an eighth of the timeout, up to this. */
     private static final long MARGIN_NANOS_MAX = 250_000_000;
 
-    private record Waiting(
-            QueuedWrite write, @Nullable Object subject, long since) {
+    private record Waiting(QueuedWrite write, @Nullable Object subject, long since) {
         long margin() {
             return Math.clamp((write.deadline() - since) / 8, 0, MARGIN_NANOS_MAX);
         }

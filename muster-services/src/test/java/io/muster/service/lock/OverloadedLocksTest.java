@@ -76,7 +76,8 @@ class OverloadedLocksTest {
         try (ServiceCluster small = new ServiceCluster(2, keys, services -> {}, Service.LOCKS)) {
             small.on("n1").locks().lock("first").acquire(WAIT).close();
             IntStream.range(0, 40)
-                    .mapToObj(i -> small.fork("n1", () -> small.on("n1").locks().lock("l" + i).acquire(WAIT)))
+                    .mapToObj(i -> small.fork(
+                            "n1", () -> small.on("n1").locks().lock("l" + i).acquire(WAIT)))
                     .toList()
                     .forEach(request -> assertTrue(small.sim().await(request).valid()));
             assertTrue(small.sim().node("n1").metrics().get("muster_overload_refused_total") > 0);

@@ -88,7 +88,8 @@ final class LockRequests {
                 throw new InterruptedException(e.getMessage());
             } catch (MusterException e) {
                 // A write has a shorter timeout than a long wait, so its refusal need not end that wait.
-                boolean waits = e.commandId().isPresent() && group.node().config().limits().waits();
+                boolean waits = e.commandId().isPresent()
+                        && group.node().config().limits().waits();
                 boolean hopeless = !e.retryable() || (e instanceof OverloadedException && !waits) || stopping;
                 if (hopeless || Waits.left(host, request.answerBy()).compareTo(RETRY_AFTER) <= 0) {
                     throw e;

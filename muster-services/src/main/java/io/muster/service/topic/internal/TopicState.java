@@ -406,7 +406,9 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
 
     @Override
     public Urgency urgency(TopicCommand command) {
-        boolean freesSpace = command instanceof TopicCommand.Commit || command instanceof TopicCommand.Tick;
+        boolean freesSpace = command instanceof TopicCommand.Commit
+                || command instanceof TopicCommand.Tick
+                || command instanceof TopicCommand.Evict;
         return freesSpace ? Urgency.URGENT : Urgency.ORDINARY;
     }
 }
