@@ -45,6 +45,7 @@ import java.util.function.Consumer;
 import java.util.logging.Logger;
 
 /** Beans whose copies stay apart from the running application, and beans whose copies would change it. */
+@SuppressWarnings({"BoxingComparator", "EnumOrdinal", "OptionalOfRedundantMethod"}) // the styles under test
 final class RewindBeans {
     static final List<String> GLOBAL = new ArrayList<>();
     static int serial;
