@@ -19,7 +19,8 @@ final class SlowDiskDetector {
      */
     private static final int RATIO = 4;
 
-    private static final int SAMPLES = 3;
+    /** Among equal disks whose syncs vary widely, a shorter series occurs by chance. */
+    private static final int SAMPLES = 6;
 
     /** How long a disk counts as slow without a new sample. An idle group provides no samples. */
     private static final long VALID_NANOS = Duration.ofMinutes(5).toNanos();
@@ -77,6 +78,10 @@ final class SlowDiskDetector {
      */
     private void judge(long ownNanos, long now) {
         boolean outrun = peerNanos >= 0 && ownNanos >= RATIO * peerNanos;
+        if (outrun && ownNanos < SLOW_NANOS && !isSlow(now)) {
+            // One quick sync that a peer still outruns does not end a series.
+            return;
+        }
         slowSamples = ownNanos >= SLOW_NANOS && (outrun || isSlow(now)) ? Math.min(SAMPLES, slowSamples + 1) : 0;
         sampledAt = now;
     }
