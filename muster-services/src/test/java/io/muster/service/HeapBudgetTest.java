@@ -226,7 +226,9 @@ class HeapBudgetTest {
                 assertThrows(OverloadedException.class, call).retryAfter().orElseThrow();
         Duration margin = Duration.ofSeconds(15);
         assertTrue(wait.compareTo(margin.multipliedBy(2)) > 0, wait::toString);
-        pass(wait.minus(margin));
+        // The refusal opens the spare session, whose entry must not be stamped after the jump.
+        sim.runFor(Duration.ofSeconds(1));
+        pass(wait.minus(margin).minusSeconds(1));
         assertThrows(OverloadedException.class, call);
         sim.runFor(margin);
         assertDoesNotThrow(call);
