@@ -53,7 +53,7 @@ hour_process() {
 
 # The gate opens the recorded data of all releases. Here the newest release writes the data itself.
 hour_release() {
-    run_classes "$(files_matching '/((Killed)?Upgrade|Released[A-Za-z]*)IT\.java$')" -Pdeep -Dmuster.test.releases=1
+    run_classes "$(files_matching '/((Killed)?Upgrade|Released(Programs|Limits))IT\.java$')" -Pdeep -Dmuster.test.releases=1
 }
 
 hour_quarkus() {

@@ -49,7 +49,7 @@ public final class HeapBudget {
     private volatile long overdraft;
     private volatile long followedUnit;
     private SortedSet<Long> units = new TreeSet<>();
-    private boolean loaded;
+    private volatile boolean loaded;
 
     /** The heap that one holder of data takes, such as a shard. */
     public final class Account {
@@ -173,6 +173,10 @@ public final class HeapBudget {
             adopt(smallestThatFits(), used());
             loaded = true;
         }
+    }
+
+    public boolean isLoaded() {
+        return loaded;
     }
 
     /** Returns whether a service has an account. It then calls {@link #loaded}. */

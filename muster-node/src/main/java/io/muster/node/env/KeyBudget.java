@@ -56,7 +56,8 @@ public final class KeyBudget {
     /** Creates a budget that also ends with the node's total, unless the application has set its size. */
     KeyBudget(MusterConfig config, HeapBudget heap) {
         boolean set = config.get(RuntimeKeys.IDEMPOTENCY_MAX_BYTES).isPresent();
-        HeapBudget.Account account = heap.open(() -> stored, set);
+        // A start fixes the total by what is stored, so it must not use the sum of a second ago.
+        HeapBudget.Account account = heap.open(() -> heap.isLoaded() ? stored : storedNow(), set);
         this.maxBytes = RuntimeKeys.keyBudget(config, heap.heap());
         this.unpackedMax = set ? 0 : heap.heap() / 4 * 3;
         this.allowed = set ? () -> Long.MAX_VALUE : account::allowedForKeys;
@@ -84,6 +85,10 @@ public final class KeyBudget {
         }
     }
 
+    private long storedNow() {
+        return tables.get().stream().mapToLong(table -> table.usage().bytes()).sum();
+    }
+
     public long maxBytes() {
         return Math.min(maxBytes, allowed.getAsLong());
     }
@@ -98,9 +103,7 @@ public final class KeyBudget {
         if (Math.abs(now - checkedAt) >= REUSE_MILLIS) {
             checkedAt = now;
             // The exact size may need compression on this thread, and matters only near the limit.
-            long atMost = tables.get().stream()
-                    .mapToLong(table -> table.usage().bytes())
-                    .sum();
+            long atMost = storedNow();
             stored = atMost;
             onAdmission.run();
             long bytes = atMost < maxBytes() ? atMost : bytesAt(now);

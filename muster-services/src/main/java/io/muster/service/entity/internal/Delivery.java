@@ -142,10 +142,15 @@ final class Delivery implements Activation.Job {
     private InboxCommand.Done invoke(Turn turn) throws Exception {
         @Nullable Object[] arguments = decoded;
         decoded = null;
-        return withNested(
-                turn.done(
-                        method.encodeResult(entity.invoke(method, message.call().arguments(), arguments))),
-                turn);
+        AcceptedWork work = AcceptedWork.begin(null);
+        try {
+            return withNested(
+                    turn.done(method.encodeResult(
+                            entity.invoke(method, message.call().arguments(), arguments))),
+                    turn);
+        } finally {
+            work.end();
+        }
     }
 
     /**
@@ -167,14 +172,7 @@ final class Delivery implements Activation.Job {
 
     private InboxCommand plain() throws InterruptedException {
         Turn turn = newTurn();
-        Turn.Ending<InboxCommand.Done> ending = turn.attempt(() -> {
-            AcceptedWork work = AcceptedWork.begin(null);
-            try {
-                return invoke(turn);
-            } finally {
-                work.end();
-            }
-        });
+        Turn.Ending<InboxCommand.Done> ending = turn.attempt(() -> invoke(turn));
         return ending.failure() == null ? Objects.requireNonNull(ending.value()) : threw(ending.failure());
     }
 

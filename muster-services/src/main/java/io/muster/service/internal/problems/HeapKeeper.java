@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Evicts data while a member exceeds its {@link HeapBudget}, and reports the budget's problems. All members choose
@@ -20,6 +21,10 @@ import java.util.Optional;
 public final class HeapKeeper implements ProblemSource {
     private static final Duration UNDER_PRESSURE = Duration.ofMillis(100);
     private static final Duration CUT_LISTED = Duration.ofDays(1);
+
+    /** How long the total waits for the keys of an application's group, which may have stopped. */
+    private static final Duration KEYS_AWAITED = Duration.ofMinutes(5);
+
     private static final int NEARLY_FULL_PERCENT = 80;
 
     private final MusterNode node;
@@ -27,6 +32,7 @@ public final class HeapKeeper implements ProblemSource {
     private final List<Evictable.Source> sources;
     private final List<String> loading;
     private final Driver driver;
+    private final long began;
     private long lastUsed;
 
     /** Creates the keeper of a member whose services have started. */
@@ -34,8 +40,8 @@ public final class HeapKeeper implements ProblemSource {
         this.node = node;
         this.budget = HeapBudget.of(node);
         this.sources = sources;
-        this.loading = new ArrayList<>(
-                node.groups().stream().filter(HeapBudget::covers).toList());
+        this.loading = new ArrayList<>(node.groups());
+        this.began = node.host().nanoTime();
         this.driver = new Driver(node.host(), "muster-heap");
     }
 
@@ -52,7 +58,11 @@ public final class HeapKeeper implements ProblemSource {
             // The application has closed the node without its services.
             driver.stop();
         }
-        loading.removeIf(this::isLoaded);
+        if (!loading.isEmpty()) {
+            boolean late = node.host().nanoTime() - began > KEYS_AWAITED.toNanos();
+            loading.retainAll(Set.copyOf(node.groups()));
+            loading.removeIf(group -> (late && !HeapBudget.covers(group)) || isLoaded(group));
+        }
         long before = budget.used();
         List<Evictable> holders =
                 sources.stream().flatMap(source -> source.evictable().stream()).toList();

@@ -38,6 +38,9 @@ final class EventOutbox {
     /** The multiple of the limit up to which accepted work may add to a backlog. */
     private static final int ACCEPTED_FACTOR = 4;
 
+    /** Beyond two full backlogs, each method gets this fraction of its limit, so that many cannot fill the heap. */
+    private static final int CROWDED_DIVISOR = 16;
+
     private static final int BATCH_BYTES = 128 << 10;
     private static final TypeCodec<Saved> CODEC = ServiceCodecs.of(Saved.class);
 
@@ -127,6 +130,9 @@ final class EventOutbox {
                         each -> each.getKey().work == null, Collectors.summingLong(each -> each.getValue().bytes)))
                 .values());
         long max = accepted ? ACCEPTED_FACTOR * bytesMax : bytesMax;
+        if (bytes > 2 * max) {
+            max /= CROWDED_DIVISOR;
+        }
         return waiting <= max
                 ? null
                 : fed.stream()

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** Applies the commands of the durable topics. */
@@ -164,7 +166,7 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
         long totalMax = limitOfAll;
         if (state.bytes() + size > totalMax) {
             if (state.all.level() >= Levels.ONE_BUDGET) {
-                totalMax += makeRoom(name, Math.min(size, max - topic.bytes()), totalMax, context.time());
+                totalMax += makeRoom(Math.min(size, max - topic.bytes()), totalMax, context.time());
                 topic = state.topics.require(name);
             } else {
                 removeHandled(name, context.time());
@@ -203,20 +205,21 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     /**
-     * Evicts handled messages so that a topic can grow. Returns the handled bytes that the other topics keep in their
+     * Evicts handled messages so that a topic can grow. Returns the handled bytes that the topics keep in their
      * reserves, which must not refuse the publication.
      */
-    private long makeRoom(String growing, long growth, long totalMax, Instant now) {
+    private long makeRoom(long growth, long totalMax, Instant now) {
         long reserve = state.reserve(totalMax);
         List<Evictable> holders = new ArrayList<>();
-        for (String name : state.topicsWithConsumers()) {
+        SortedSet<String> names = new TreeSet<>(state.topics.rows().keySet());
+        for (String name : names) {
             holders.add(state.evictable(name, reserve, (bytes, retained) -> evict(name, bytes, now)));
         }
         long missing = state.bytes() + growth - totalMax;
         Evictable.free(holders, missing, missing);
         long kept = 0;
-        for (String name : state.topicsWithConsumers()) {
-            kept += name.equals(growing) ? 0 : Math.min(reserve, state.unneeded(name));
+        for (String name : names) {
+            kept += Math.min(reserve, state.unneeded(name));
         }
         return kept;
     }

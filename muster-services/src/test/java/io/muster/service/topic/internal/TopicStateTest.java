@@ -7,6 +7,7 @@ import io.muster.service.LogEntry;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.topic.TopicStatus;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -119,6 +120,20 @@ class TopicStateTest {
     @Test
     void aSmallTopicKeepsItsMessagesAtTheLimit() {
         assertEquals(2, handledAfterAnotherTopicFillsTheLimit(8));
+    }
+
+    @Test
+    void aSmallTopicKeepsItsMessagesWhenItPublishesAtTheLimit() {
+        tables.all.reach(8);
+        apply(new TopicCommand.Join(TOPIC, TYPE, "mailer"));
+        apply(new TopicCommand.Publish(TOPIC, TYPE, Collections.nCopies(20, VALUE), ROOM));
+        apply(new TopicCommand.Commit(TOPIC, "mailer", 0, 20));
+        apply(new TopicCommand.Join("stalled", TYPE, "absent"));
+        apply(new TopicCommand.Publish("stalled", TYPE, List.of(Bytes.of(new byte[(int) ROOM - 400])), ROOM));
+
+        apply(new TopicCommand.Publish(TOPIC, TYPE, List.of(VALUE), ROOM));
+
+        assertEquals(0, tables.status(TOPIC, TYPE).firstOffset());
     }
 
     @Test

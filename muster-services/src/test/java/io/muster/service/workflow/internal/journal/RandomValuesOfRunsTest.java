@@ -2,6 +2,7 @@ package io.muster.service.workflow.internal.journal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.service.sharding.internal.ShardLevels;
 import io.muster.service.workflow.WorkflowContext;
@@ -59,7 +60,7 @@ class RandomValuesOfRunsTest extends JournalFixture {
                         LIMIT,
                         () -> cluster.on("n3").node().glance("muster-shard-0").commitIndex() > 1);
         workflows = cluster.on("n3").workflows();
-        assertNotEquals(3 * 8, metric("muster_shard_level"), "an upgrade is still to come");
+        assertTrue(metric("muster_shard_level") < 3 * 7, "an upgrade is still to come");
 
         var run = start("k", (wf, work) -> Long.toString(wf.random().nextLong()));
 

@@ -426,4 +426,9 @@ public final class ClosedRuns extends Rows {
                 .max()
                 .orElse(0);
     }
+
+    /** Returns whether failures share texts, of which a retry gives each execution its own copy. */
+    boolean sharesCauses() {
+        return !causes.isEmpty();
+    }
 }

@@ -192,12 +192,13 @@ public final class JournalQueries {
                         : null;
             });
 
-    /** Returns whether an execution is closed in a shard that exempts bodies from its limit. Since command level 4. */
+    /** Returns whether an execution is closed in a shard that does not count bodies in full. Since command level 4. */
     public static final ShardQuery<RunKey, Boolean> UNCOUNTED = of(
             "uncounted",
             RunKey.class,
             Boolean.class,
-            (tables, key) -> tables.allowance.value() > 0 && tables.closed.contains(key));
+            (tables, key) ->
+                    (tables.allowance.value() > 0 || tables.closed.sharesCauses()) && tables.closed.contains(key));
 
     /** Returns what an open execution does, or null. Since command level 6. */
     public static final ShardQuery<HolderStatus.Question, HolderStatus> HOLDER =
