@@ -310,7 +310,7 @@
     <allow class="io.muster.apply.ReleasedKeys"/>
     <allow class="io.muster.apply.NodeClock"/>
     <allow class="io.muster.apply.LeadingHandler"/>
-    <allow class="io.muster.apply.Urgency"/>
+    <allow class="io.muster.apply.UrgentCommands"/>
     <allow class="io.muster.log.AtomicFiles"/>
     <allow class="io.muster.log.FileDevice"/>
     <allow pkg="io.muster.service"/>

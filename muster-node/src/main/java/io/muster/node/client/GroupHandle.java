@@ -17,7 +17,7 @@ import io.muster.apply.BulkFormat;
 import io.muster.apply.Envelope;
 import io.muster.apply.RefusedIds;
 import io.muster.apply.TypedStateMachine;
-import io.muster.apply.Urgency;
+import io.muster.apply.UrgentCommands;
 import io.muster.config.AcceptedWork;
 import io.muster.config.RuntimeKeys;
 import io.muster.duty.Mailbox;
@@ -251,9 +251,7 @@ public final class GroupHandle implements Group, RefusedIds {
     }
 
     private CallSlots slotsFor(byte[] command) {
-        return handler instanceof Urgency.Source source
-                        && admission.isHalfFull()
-                        && source.urgency(command).urgent()
+        return handler instanceof UrgentCommands source && admission.isHalfFull() && source.isUrgent(command)
                 ? urgent
                 : admission;
     }

@@ -3,7 +3,7 @@ package io.muster.node.write;
 import io.muster.OverloadedException;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
-import io.muster.apply.Urgency;
+import io.muster.apply.UrgentCommands;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalCode;
 import io.muster.node.peer.NodePorts;
@@ -12,11 +12,8 @@ import io.muster.raft.Entry;
 import io.muster.raft.Payload;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a leader's writes wait in front of the log, where they delay no read and can still be refused.
@@ -36,7 +33,7 @@ public final class WriteQueue {
     /** The time for an answer to reach its caller is an eighth of the timeout, up to this. */
     private static final long MARGIN_NANOS_MAX = 250_000_000;
 
-    private record Waiting(QueuedWrite write, @Nullable Object subject, long since) {
+    private record Waiting(QueuedWrite write, long since) {
         long margin() {
             return Math.clamp((write.deadline() - since) / 8, 0, MARGIN_NANOS_MAX);
         }
@@ -49,7 +46,6 @@ public final class WriteQueue {
     private final StorageWindow storing;
     private final QueuePace pace = new QueuePace();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private final Map<Object, Integer> subjects = new HashMap<>();
     private long committedIndex;
     private long forwardedBytes;
     private long updatedAt;
@@ -97,10 +93,9 @@ public final class WriteQueue {
 
     /** Lets a write proceed, wait or fail. */
     public void add(QueuedWrite write, long now) {
-        Urgency urgency = urgencyOf(write.envelope());
-        Waiting next = new Waiting(write, urgency.subject(), now);
+        Waiting next = new Waiting(write, now);
         long finish = now + (applying.openEntries() + waiting.size() + 1) * pace.nanos();
-        if (urgency.urgent() && (next.subject == null || !subjects.containsKey(next.subject))) {
+        if (isUrgent(write.envelope())) {
             write.proceed().accept(now);
         } else if (pace.nanos() > 0 && write.deadline() - finish < 2 * next.margin()) {
             refuse(write, RefusalCode.DEADLINE_PHRASE, now);
@@ -112,7 +107,7 @@ public final class WriteQueue {
             write.proceed().accept(now);
         } else {
             waiting.add(next);
-            count(next, 1);
+            forwardedBytes += write.forwardedBytes();
         }
     }
 
@@ -121,22 +116,14 @@ public final class WriteQueue {
                 || forwardedBytes >= node.config().limits().inflightBytes();
     }
 
-    private Urgency urgencyOf(Payload envelope) {
+    private boolean isUrgent(Payload envelope) {
         try {
-            return state.handler() instanceof Urgency.Source source && !Envelope.isBulk(envelope)
-                    ? source.urgency(Envelope.commands(envelope.toArray()).getFirst())
-                    : Urgency.ORDINARY;
+            return state.handler() instanceof UrgentCommands source
+                    && !Envelope.isBulk(envelope)
+                    && source.isUrgent(Envelope.commands(envelope.toArray()).getFirst());
         } catch (MalformedEnvelopeException e) {
             // It is rejected when it proceeds.
-            return Urgency.ORDINARY;
-        }
-    }
-
-    private void count(Waiting each, int sign) {
-        forwardedBytes += (long) sign * each.write.forwardedBytes();
-        if (each.subject != null) {
-            subjects.merge(each.subject, sign, Integer::sum);
-            subjects.remove(each.subject, 0);
+            return false;
         }
     }
 
@@ -160,7 +147,7 @@ public final class WriteQueue {
         }
         while (!waiting.isEmpty() && !isLogFull(now)) {
             Waiting next = waiting.remove();
-            count(next, -1);
+            forwardedBytes -= next.write.forwardedBytes();
             if (isLate(next, now)) {
                 refuse(next.write, RefusalCode.DEADLINE_PHRASE, now);
             } else {
@@ -180,7 +167,7 @@ public final class WriteQueue {
         pace.reset();
         for (int left = waiting.size(); left > 0; left--) {
             Waiting next = waiting.remove();
-            count(next, -1);
+            forwardedBytes -= next.write.forwardedBytes();
             next.write.proceed().accept(now);
         }
     }
@@ -202,7 +189,7 @@ public final class WriteQueue {
         for (int left = waiting.size(); left > 0; left--) {
             Waiting next = waiting.remove();
             if (next.write.deadline() - now <= next.margin()) {
-                count(next, -1);
+                forwardedBytes -= next.write.forwardedBytes();
                 refuse(next.write, RefusalCode.DEADLINE_PHRASE, now);
             } else {
                 waiting.add(next);

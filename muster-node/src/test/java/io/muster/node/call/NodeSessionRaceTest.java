@@ -7,6 +7,8 @@ import io.muster.duty.Race;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,17 @@ class NodeSessionRaceTest {
             assertEquals(2 * CALLS, scene.drawn.size());
             assertEquals(2 * CALLS + 1, scene.session.ackBelow());
         });
+    }
+
+    /** On busy cores, threads meet only by preemption, so these spend all their time in the contested step. */
+    @Test
+    void noNumberIsDrawnTwice() {
+        int draws = NodeSession.WINDOW / 4;
+        Consumer<NodeSession> drawing = session -> IntStream.range(0, draws).forEach(i -> session.draw());
+        Race.over(() -> new NodeSession(7))
+                .with(drawing)
+                .with(drawing)
+                .holds(10_000, session -> assertEquals(2 * draws + 1, session.draw()));
     }
 
     /** A deliberately broken session that advances its floor without compare-and-set. */

@@ -1,7 +1,6 @@
 package io.muster.service.internal;
 
 import io.muster.ApplyContext;
-import io.muster.apply.Urgency;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,7 @@ public interface ServiceLogic<C, R> {
     }
 
     /** Returns whether a command goes first under overload. It may read only the command. */
-    default Urgency urgency(C command) {
-        return Urgency.ORDINARY;
+    default boolean isUrgent(C command) {
+        return false;
     }
 }

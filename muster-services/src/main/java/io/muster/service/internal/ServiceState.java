@@ -4,7 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.apply.LeadingHandler;
-import io.muster.apply.Urgency;
+import io.muster.apply.UrgentCommands;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, Urgency.Source {
+public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, UrgentCommands {
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
@@ -190,11 +190,11 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
     }
 
     @Override
-    public Urgency urgency(byte[] command) {
+    public boolean isUrgent(byte[] command) {
         try {
-            return logic.urgency(decode(command));
+            return logic.isUrgent(decode(command));
         } catch (MalformedValueException | CommandRejectedException e) {
-            return Urgency.ORDINARY;
+            return false;
         }
     }
 

@@ -55,7 +55,7 @@ class OverloadedLocksTest {
     }
 
     @Test
-    void aWithdrawalNeverPassesItsOwnRequest() {
+    void aWithdrawalThatPassesItsOwnRequestLeavesNoClaim() {
         AtomicReference<Thread> caller = new AtomicReference<>();
         CompletableFuture<Held> request = cluster.fork("n1", () -> {
             caller.set(Thread.currentThread());

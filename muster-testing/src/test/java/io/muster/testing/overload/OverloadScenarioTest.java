@@ -88,6 +88,27 @@ class OverloadScenarioTest {
     }
 
     @Test
+    void aShortTimeoutAllowsForTheWorkInTheLog() {
+        cluster = new SlowCluster(13, Map.of());
+        cluster.burst("n2", 20, 50, PATIENT);
+        cluster.awaitOutcomes();
+        cluster.burst("n2", 40, 50, ofMillis(800));
+        assertOnlyAnsweredWritesAreApplied();
+    }
+
+    @Test
+    void aFormerLeaderPassesItsWritesOnAlthoughItsApplierIsBusy() {
+        cluster = new SlowCluster(14, Map.of());
+        cluster.sim.world().node(0).slowness().apply(60_000_000);
+        cluster.burst("n1", 100, 0, PATIENT);
+        cluster.sim.runFor(ofMillis(100));
+        assertTrue(cluster.applied("n2").size() < 100);
+        cluster.sim.node("n2").administration().transfer(GROUP, "n2", PATIENT);
+        cluster.sim.runFor(ofMillis(500));
+        assertEquals(100, cluster.applied("n2").size());
+    }
+
+    @Test
     void callersInALoopWaitAsLongAsTheirTimeoutAllows() {
         cluster = new SlowCluster(3, Map.of());
         for (int i = 0; i < 80; i++) {
@@ -129,12 +150,21 @@ class OverloadScenarioTest {
     }
 
     @Test
-    void slowSyncsAloneRefuseNoWriteOfABurst() {
+    void slowCommitsAloneRefuseNoWriteOfABurst() {
         cluster = new SlowCluster(11, Map.of());
-        cluster.sim.world().nodes().forEach(node -> node.slowness().disk(400_000));
-        cluster.burst("n1", 3_000, 0, ofSeconds(6));
+        Duration[] pausedAt = {Duration.ZERO};
+        Runnable delayNextCommit = () -> {
+            if (cluster.sim.now().minus(pausedAt[0]).toMillis() >= 400) {
+                pausedAt[0] = cluster.sim.now();
+                List.of("n2", "n3").forEach(id -> cluster.sim.pause(id, ofMillis(400)));
+            }
+        };
+        delayNextCommit.run();
+        for (int i = 0; i < 4_000; i++) {
+            cluster.write("n1", 0, ofSeconds(4), delayNextCommit);
+        }
         cluster.awaitOutcomes();
-        assertEquals(3_000, cluster.answered.size());
+        assertEquals(4_000, cluster.answered.size());
     }
 
     @Test
@@ -160,16 +190,11 @@ class OverloadScenarioTest {
     }
 
     @Test
-    void anUrgentWritePassesAllButItsOwnSubject() {
+    void anUrgentWritePassesTheQueueAndTheNodesLimit() {
         cluster = new SlowCluster(7, Map.of("muster.limits.queue", "256"));
         cluster.burst("n2", 300, 10, PATIENT);
-        var unused = cluster.group("n2").submit(command(-200, 0), WriteOptions.of(PATIENT));
         cluster.group("n2").call(command(-1_000, 0), WriteOptions.of(ofSeconds(1)));
         assertTrue(cluster.answered.size() < 100);
-
-        cluster.awaitOutcomes();
-        cluster.sim.runFor(ofSeconds(1));
-        assertTrue(cluster.applied("n1").indexOf(-200) > cluster.applied("n1").indexOf(200));
     }
 
     @Test

@@ -6,7 +6,7 @@ import io.muster.Group;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.WriteOptions;
-import io.muster.apply.Urgency;
+import io.muster.apply.UrgentCommands;
 import io.muster.spi.CommandHandler;
 import io.muster.testing.SimNodes;
 import io.muster.testing.sim.BlockingWrites;
@@ -25,8 +25,8 @@ final class SlowCluster implements AutoCloseable {
     static final String OTHER = "other";
     static final Duration PATIENT = Duration.ofMinutes(1);
 
-    /** A command is a number and a duration. A negative number is urgent, and concerns its positive. */
-    static final class Journal implements CommandHandler, Urgency.Source {
+    /** A command is a number and a duration. A negative number is urgent. */
+    static final class Journal implements CommandHandler, UrgentCommands {
         final List<Integer> applied = new ArrayList<>();
 
         @Override
@@ -43,9 +43,8 @@ final class SlowCluster implements AutoCloseable {
         }
 
         @Override
-        public Urgency urgency(byte[] command) {
-            int number = ByteBuffer.wrap(command).getInt();
-            return new Urgency(number < 0, Math.abs(number));
+        public boolean isUrgent(byte[] command) {
+            return ByteBuffer.wrap(command).getInt() < 0;
         }
 
         @Override

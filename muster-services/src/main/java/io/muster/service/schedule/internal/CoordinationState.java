@@ -1,7 +1,6 @@
 package io.muster.service.schedule.internal;
 
 import io.muster.ApplyContext;
-import io.muster.apply.Urgency;
 import io.muster.service.internal.Levels;
 import io.muster.service.internal.ServiceLogic;
 import io.muster.service.internal.Tables;
@@ -12,7 +11,6 @@ import io.muster.service.internal.coordination.RateCommand;
 import io.muster.service.internal.coordination.TaskCommand;
 import io.muster.service.lock.internal.LockTable;
 import io.muster.service.lock.internal.RateTable;
-import java.util.List;
 
 /** The state machine of the group {@code muster-locks}: leases, locks, rate limiters, singletons and schedules. */
 final class CoordinationState implements ServiceLogic<CoordinationCommand, CoordinationReply> {
@@ -83,14 +81,10 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
     }
 
     @Override
-    public Urgency urgency(CoordinationCommand command) {
-        // A release that passed its own request would leave the lock with a caller that has given up.
-        return switch (command) {
-            case LockCommand.Acquire claim -> new Urgency(false, List.of(claim.lease(), claim.request()));
-            case LockCommand.AcquireShared claim -> new Urgency(false, List.of(claim.lease(), claim.request()));
-            case LockCommand.Release claim -> new Urgency(true, List.of(claim.lease(), claim.request()));
-            case RateCommand rate -> Urgency.ORDINARY;
-            default -> Urgency.URGENT;
-        };
+    public boolean isUrgent(CoordinationCommand command) {
+        // A release may pass its own request. The LeaseKeeper then releases that claim again.
+        return !(command instanceof LockCommand.Acquire
+                || command instanceof LockCommand.AcquireShared
+                || command instanceof RateCommand);
     }
 }

@@ -2,7 +2,6 @@ package io.muster.service.sharding.internal;
 
 import io.muster.ApplyContext;
 import io.muster.apply.ReleasedKeys;
-import io.muster.apply.Urgency;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.CallContexts;
 import io.muster.service.internal.Counter;
@@ -543,10 +542,10 @@ final class ShardState implements ServiceLogic<ShardCommand, ShardReply> {
 
     /** Callers and other shards bring new work. All else is written by the shard's leader, or by a backup. */
     @Override
-    public Urgency urgency(ShardCommand command) {
+    public boolean isUrgent(ShardCommand command) {
         boolean newWork = command instanceof ShardCommand.Run run
                 ? run.token() == 0
                 : command instanceof ShardCommand.Relay || command instanceof ShardCommand.RelayPiece;
-        return newWork ? Urgency.ORDINARY : Urgency.URGENT;
+        return !newWork;
     }
 }

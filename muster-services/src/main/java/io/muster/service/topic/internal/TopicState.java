@@ -1,7 +1,6 @@
 package io.muster.service.topic.internal;
 
 import io.muster.ApplyContext;
-import io.muster.apply.Urgency;
 import io.muster.service.internal.Bytes;
 import io.muster.service.internal.EventPosition;
 import io.muster.service.internal.Evictable;
@@ -408,10 +407,9 @@ final class TopicState implements ServiceLogic<TopicCommand, TopicReply> {
     }
 
     @Override
-    public Urgency urgency(TopicCommand command) {
-        boolean freesSpace = command instanceof TopicCommand.Commit
+    public boolean isUrgent(TopicCommand command) {
+        return command instanceof TopicCommand.Commit
                 || command instanceof TopicCommand.Tick
                 || command instanceof TopicCommand.Evict;
-        return freesSpace ? Urgency.URGENT : Urgency.ORDINARY;
     }
 }

@@ -9,6 +9,7 @@ import io.muster.service.workflow.WorkflowContext;
 import io.muster.service.workflow.WorkflowState;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,8 +63,14 @@ class RandomValuesOfRunsTest extends JournalFixture {
         workflows = cluster.on("n3").workflows();
         assertTrue(metric("muster_shard_level") < 3 * 7, "an upgrade is still to come");
 
-        var run = start("k", (wf, work) -> Long.toString(wf.random().nextLong()));
+        // Several keys, so that one reaches such a shard.
+        var runs = IntStream.range(0, 9)
+                .mapToObj(i ->
+                        start("k" + i, (wf, work) -> Long.toString(wf.random().nextLong())))
+                .toList();
 
-        assertNotEquals(predicted(run.runId(), 0), Long.parseLong(run.join(LIMIT)));
+        for (var run : runs) {
+            assertNotEquals(predicted(run.runId(), 0), Long.parseLong(run.join(LIMIT)));
+        }
     }
 }
