@@ -93,6 +93,7 @@ final class FieldNotes {
         Object target = unwrapped.target();
         Note note = note(shape, value, held, unwrapped, initial, root, FieldNotes::refuse);
         requireKeys(shape, target);
+        checkWrapper(held, FieldNotes::refuse);
         return new Occurrence(
                 hasIdentity(target, container) ? target : null,
                 note,
@@ -101,6 +102,14 @@ final class FieldNotes {
                 root && value == initial,
                 container && ContainerForms.isView(target),
                 inGraph);
+    }
+
+    /** A restore gives each reference a wrapper of its own, which matters if it is equal only to itself. */
+    void checkWrapper(Object held, Consumer<String> changes) {
+        if (wrappers.repeatsIdentity(held)) {
+            changes.accept("a wrapped Collection that two places share becomes two that are not equal."
+                    + " Wrap it as a List or a Set");
+        }
     }
 
     /** Refuses to copy a set or map that cannot find one of its keys. */

@@ -282,6 +282,9 @@ final class StateSurvey implements LiveState.Survey {
             boolean container = Shape.isContainer(shape);
             Wrappers.Unwrapped unwrapped = live.unwrap(shape, value, held);
             Object target = unwrapped.target();
+            if (repeated == 0) {
+                live.checkWrapper(held, report);
+            }
             if (depth == 0 && container && live.isConstant(shape, value, unwrapped)) {
                 return;
             }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -36,6 +37,7 @@ public final class Wrappers {
         }
     };
 
+    private final Set<Object> met = Collections.newSetFromMap(new IdentityHashMap<>(0));
     private @Nullable FirstField stream;
 
     /**
@@ -133,6 +135,11 @@ public final class Wrappers {
     public boolean wrapsImmutable(Object wrapper) {
         Object proxy = firstField(wrapper);
         return proxy != null && proxy.getClass().getName().equals("java.util.CollSer");
+    }
+
+    /** Returns whether a value is a wrapper that is equal only to itself, and was passed to this method before. */
+    public boolean repeatsIdentity(Object value) {
+        return value instanceof Collection && nameOf(value).endsWith("Collection") && !met.add(value);
     }
 
     private @Nullable Object firstField(Object wrapper) {

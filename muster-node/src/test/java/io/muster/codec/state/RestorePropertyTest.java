@@ -2,6 +2,8 @@ package io.muster.codec.state;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.codec.Codecs;
@@ -16,6 +18,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +49,18 @@ class RestorePropertyTest {
     @Tag("deep")
     void aRestoredBeanBehavesLikeAPlainOneForManySeeds() {
         check(FirstSeed.VALUE + 20, 300);
+    }
+
+    @Test
+    void aSharedWrapperThatIsEqualOnlyToItselfIsReported() {
+        Ordinary bean = new Ordinary();
+        bean.collection = Collections.unmodifiableCollection(bean.numbers);
+        bean.lateCollection = bean.collection;
+        assertNull(save(STATE.of(bean), false));
+
+        bean.collection = Collections.unmodifiableList(bean.numbers);
+        bean.lateCollection = bean.collection;
+        assertNotNull(save(STATE.of(bean), false));
     }
 
     private static void check(long first, int seeds) {
