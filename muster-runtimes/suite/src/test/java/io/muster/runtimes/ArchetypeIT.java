@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -73,12 +74,14 @@ class ArchetypeIT {
         Path project = generate(runtime, runtime);
         assertTrue(Files.exists(project.resolve(".gitignore")));
         int base = freePorts(6);
+        addEndlessRoute(project);
         try {
             run(project, "env", "HTTP_BASE=" + base, "CLUSTER_BASE=" + (base + 3), "bash", "cluster.sh", "start");
             assertEquals("5\n", receive(new NodeClient(base + 1, TIMEOUT)).body());
             assertEquals(
                     "5\n", new NodeClient(base + 2, TIMEOUT).get("/stock/A1").body());
             assertEquals("HTTP/1.1 413", announceBody(base + 1, (4 << 20) + 1));
+            assertRequestsAreBounded(base + 3, runtime.equals("quarkus") ? "/q/health/ready" : "/health/ready");
         } finally {
             run(project, "bash", "cluster.sh", "stop");
         }
@@ -137,6 +140,48 @@ class ArchetypeIT {
                 }
             } finally {
                 Trees.kill(dev);
+            }
+        }
+    }
+
+    private static void addEndlessRoute(Path project) throws IOException {
+        Files.writeString(project.resolve("src/main/java/shop/Endless.java"), """
+                package shop;
+
+                @jakarta.enterprise.context.ApplicationScoped
+                @jakarta.ws.rs.Path("/endless")
+                public class Endless {
+                    @jakarta.ws.rs.GET
+                    public String await() throws InterruptedException {
+                        Thread.sleep(Long.MAX_VALUE);
+                        return "";
+                    }
+                }
+                """);
+    }
+
+    /** Fills the node with requests that never end. It must then refuse others, but answer its probe. */
+    private static void assertRequestsAreBounded(int port, String probe) throws IOException {
+        NodeClient client = new NodeClient(port, TIMEOUT);
+        for (int i = 0; i < 1100; i++) {
+            assertEquals(200, client.get("/stock/A1").code(), "each finished request frees its place");
+        }
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < 1100; i++) {
+                sockets.add(new Socket("127.0.0.1", port));
+                sockets.getLast()
+                        .getOutputStream()
+                        .write("GET /endless HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            }
+            Await.until(
+                    "a refusal",
+                    Timeouts.minutes(1),
+                    () -> client.get("/stock/A1").code() == 503);
+            assertEquals(200, client.get(probe).code());
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
             }
         }
     }
