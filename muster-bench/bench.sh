@@ -9,6 +9,7 @@
 #   bench.sh report samples=CSV  prints the tables of earlier samples
 #   bench.sh script [OPTIONS]    reads the six commands above from its input, one a line, and keeps the clusters warm until "exit"
 #   bench.sh tail [OPTIONS]      the causes of the slowest requests, for one system, load and rate
+#   bench.sh overload [write,disk,http [secs]] 1, 2 and 4 times the capacity, beside SOFAJRaft; writes a table and a chart
 #   bench.sh chart CSV SVG       draws the median p99 over the rate
 #   bench.sh jmh [JMH options]   codec and routing
 #   bench.sh allocation          bytes allocated for a bean's write
@@ -34,7 +35,7 @@
 #   bench.sh growth [closed [fill secs [waits]]] a workflow with many long waits; a restart with many closed workflows
 #   bench.sh jobs [rounds [throughput]] bursts of jobs; cost of a backlog and of stored schedules
 #   bench.sh soak [jobs [in flight]] three node processes with default limits take three million jobs; exits 1 unless they stay steady
-# The commands with OPTIONS need Linux and cc. Paths are relative to the repository. The options, with their defaults for rate:
+# overload and the commands with OPTIONS need Linux and cc. Paths are relative to the repository. The options, with their defaults for rate:
 #   systems=bean,keyed,jraft,jraft_batched,jgroups   also baseline_bean, baseline_keyed and floor; those with keys only write
 #   loads=writes,cloud_writes,mixed,cloud_mixed      also orders, for bean and baseline_bean
 #   rates[.SYSTEM][.LOAD]=N,N,...                    requests a second; a system's rates precede those of a load
@@ -55,6 +56,9 @@ JAVA_HOME=$(find_jdk)
 export JAVA_HOME
 cd "$root"
 mvn --batch-mode --quiet -Pbench,quick -pl muster-bench -am dependency:build-classpath -Dmdep.outputFile=target/bench.classpath -Dmdep.includeScope=runtime compile >&2
+if [ "${1:-}" = overload ] && [[ ${2:-http} == *http* ]]; then
+    mvn --batch-mode --quiet -Pquick -pl muster-helidon-example -am package >&2
+fi
 classpath=$here/target/classes:$root/muster-services/target/classes:$root/muster-testing/target/classes:$root/muster-node/target/classes:$root/muster-core/target/classes:$(cat "$here/target/bench.classpath")
 if [ "${1:-}" = simulator ]; then
     # Pre-touch the heap so that page faults are not counted as simulator time.
@@ -70,6 +74,7 @@ case "${1:-peers}" in
     peers) program=compare.Comparison ;;
     rate | climb | confirm | loop | sustain | report | script) program=compare.RateComparison; set -- "$1" "$@" ;;
     tail) program=compare.TailProfile ;;
+    overload) program=compare.OverloadComparison; flags="-Xmx2g -XX:+UseParallelGC" ;;
     chart) program=compare.LatencyChart ;;
     allocation) program=AllocationBenchmark; flags="-Xmx256m -XX:+UseSerialGC" ;;
     size) program=StateSizeBenchmark; flags="-Xms8g -Xmx8g -XX:+UseParallelGC" ;;
@@ -96,7 +101,7 @@ case "${1:-peers}" in
     *) echo "Unknown benchmark '$1'. The first lines of $0 list the benchmarks." >&2; exit 2 ;;
 esac
 case "${1:-}" in
-    rate | climb | confirm | loop | sustain | script | tail) cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
+    rate | climb | confirm | loop | sustain | script | tail | overload) cc -O2 -Wall -shared -fPIC -o "$here/target/delays.so" "$here/src/main/c/delays.c" -ldl -lpthread ;;
 esac
 # The pattern is relative, because this file is read as Latin-1.
 cat >"$here/target/logging.properties" <<PROPERTIES

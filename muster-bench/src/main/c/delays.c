@@ -1,9 +1,9 @@
 /*
  * Imposes the delays of a cloud on any process: a longer sync, and a time between nodes. Preload it with LD_PRELOAD.
  *
- * The file that BENCH_DELAYS names holds two 32-bit numbers in the machine's byte order: the microseconds that are added
- * to each sync, and those by which each write to a connected socket is delayed. They may change while the process runs.
- * Requires Linux.
+ * The file that BENCH_DELAYS names holds three 32-bit numbers in the machine's byte order: the microseconds that are added
+ * to each sync, those by which each write to a connected socket is delayed, and those that a sync takes for each KiB
+ * written since the last one. They may change while the process runs. Requires Linux.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -26,7 +26,7 @@
     static __typeof__(name) *real; \
     if (!real) real = dlsym(RTLD_NEXT, #name)
 
-enum { SYNC, NETWORK, DESCRIPTORS = 1 << 14 };
+enum { SYNC, NETWORK, KIB, SETTINGS, DESCRIPTORS = 1 << 14 };
 
 struct packet {
     struct packet *next;
@@ -41,6 +41,7 @@ static const volatile int *micros;
 /* The number of the connection that each descriptor stands for, or 0. A packet of a closed connection is dropped. */
 static atomic_uint connections[DESCRIPTORS];
 static atomic_uint opened;
+static atomic_long unsynced[DESCRIPTORS];
 static atomic_int queued;
 static struct packet *first, **last = &first;
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
@@ -77,7 +78,7 @@ static void *deliver_all(void *unused) {
 
 __attribute__((constructor)) static void start(void) {
     const char *path = getenv("BENCH_DELAYS");
-    micros = mmap(NULL, 2 * sizeof *micros, PROT_READ, MAP_SHARED, path ? open(path, O_RDONLY | O_CLOEXEC) : -1, 0);
+    micros = mmap(NULL, SETTINGS * sizeof *micros, PROT_READ, MAP_SHARED, path ? open(path, O_RDONLY | O_CLOEXEC) : -1, 0);
     pthread_t thread;
     if (micros == MAP_FAILED || pthread_create(&thread, NULL, deliver_all, NULL)) {
         perror("cannot impose the delays of the file that BENCH_DELAYS names");
@@ -113,8 +114,17 @@ static ssize_t enqueue(int fd, const struct iovec *parts, int count) {
 }
 
 static int mark(int fd, unsigned connection) {
-    if (fd >= 0 && fd < DESCRIPTORS) connections[fd] = connection;
+    if (fd >= 0 && fd < DESCRIPTORS) {
+        connections[fd] = connection;
+        unsynced[fd] = 0;
+    }
     return fd;
+}
+
+/* A block of zeros only reserves space, which other systems do without a write. */
+static void count_unsynced(int fd, const char *bytes, size_t size) {
+    if (!micros || !micros[KIB] || fd < 0 || fd >= DESCRIPTORS || size == 0) return;
+    if (bytes[0] || memcmp(bytes, bytes + 1, size - 1)) unsynced[fd] += size;
 }
 
 int connect(int fd, __CONST_SOCKADDR_ARG address, socklen_t length) {
@@ -139,7 +149,14 @@ int close(int fd) {
 
 ssize_t write(int fd, const void *bytes, size_t size) {
     REAL(write);
+    count_unsynced(fd, bytes, size);
     return is_delayed(fd) ? enqueue(fd, &(struct iovec){(void *) bytes, size}, 1) : real(fd, bytes, size);
+}
+
+ssize_t pwrite64(int fd, const void *bytes, size_t size, off64_t offset) {
+    REAL(pwrite64);
+    count_unsynced(fd, bytes, size);
+    return real(fd, bytes, size, offset);
 }
 
 ssize_t send(int fd, const void *bytes, size_t size, int flags) {
@@ -149,20 +166,23 @@ ssize_t send(int fd, const void *bytes, size_t size, int flags) {
 
 ssize_t writev(int fd, const struct iovec *parts, int count) {
     REAL(writev);
+    for (int i = 0; i < count; i++) count_unsynced(fd, parts[i].iov_base, parts[i].iov_len);
     return is_delayed(fd) ? enqueue(fd, parts, count) : real(fd, parts, count);
 }
 
-static int synced(int result) {
-    if (result == 0 && micros[SYNC]) usleep(micros[SYNC]);
+static int synced(int fd, int result) {
+    long bytes = fd >= 0 && fd < DESCRIPTORS ? atomic_exchange(&unsynced[fd], 0) : 0;
+    long delay = micros[SYNC] + bytes * micros[KIB] / 1024;
+    if (result == 0 && delay) nanosleep(&(struct timespec){delay / 1000000, delay % 1000000 * 1000}, NULL);
     return result;
 }
 
 int fsync(int fd) {
     REAL(fsync);
-    return synced(real(fd));
+    return synced(fd, real(fd));
 }
 
 int fdatasync(int fd) {
     REAL(fdatasync);
-    return synced(real(fd));
+    return synced(fd, real(fd));
 }

@@ -30,17 +30,15 @@ final class BarChart {
                 double value = median(results, entrant, scenario);
                 int length = (int) Math.round(LONGEST * value / most);
                 body.append(text(LEFT - 8, y, "text-anchor=\"end\"", entrant.title()));
-                body.append(String.format(
-                        Locale.ROOT,
-                        "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"14\" fill=\"%s\"/>%n",
-                        LEFT,
-                        y - 11,
-                        length,
-                        entrant.isPeer() ? "#9aa4af" : "#1f6feb"));
+                body.append(bar(LEFT, y, length, entrant.isPeer()));
                 body.append(text(LEFT + length + 6, y, "", String.format(Locale.ROOT, "%,.0f", value)));
             }
         }
-        return "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" width=\"" + WIDTH + "\" height=\"" + (y + LINE)
+        return svg(title, WIDTH, y + LINE, body);
+    }
+
+    static String svg(String title, int width, int height, CharSequence body) {
+        return "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" width=\"" + width + "\" height=\"" + height
                 + "\" font-family=\"sans-serif\" font-size=\"12\" fill=\"#1f2328\">\n<title>" + title + "</title>\n"
                 + "<rect width=\"100%\" height=\"100%\" fill=\"#ffffff\"/>\n" + body + "</svg>\n";
     }
@@ -49,7 +47,18 @@ final class BarChart {
         return results.values(entrant, scenario, Sample::perSecond).median();
     }
 
-    private static String text(int x, int y, String attributes, String text) {
+    /** Returns a bar beside the text whose baseline is at {@code y}. */
+    static String bar(int x, int y, int length, boolean isPeer) {
+        return String.format(
+                Locale.ROOT,
+                "<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"14\" fill=\"%s\"/>%n",
+                x,
+                y - 11,
+                length,
+                isPeer ? "#9aa4af" : "#1f6feb");
+    }
+
+    static String text(int x, int y, String attributes, String text) {
         return "<text x=\"" + x + "\" y=\"" + y + "\" " + attributes + ">" + text + "</text>\n";
     }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 /** One node of a system under comparison. It replicates the {@link Workload}, and counts the writes. */
 interface Contender {
     /** The time limit of each call, in seconds. */
-    int TIMEOUT_SECONDS = 30;
+    int TIMEOUT_SECONDS = Integer.getInteger("bench.timeout", 30);
 
     /** Returns whether this node is the leader and accepts writes. */
     boolean leads();

@@ -1,6 +1,9 @@
 package io.muster.bench.compare;
 
 import com.sun.management.ThreadMXBean;
+import io.muster.MusterException;
+import io.muster.Outcome;
+import io.muster.testing.process.Verdict;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -12,8 +15,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The program of one node. It answers each line of its input with one line, and ends with its input. */
@@ -100,10 +107,36 @@ public final class ContenderProcess {
                         .finish(Path.of(String.join(" ", List.of(words).subList(1, words.length))));
                 yield true;
             }
+            case "capacity" ->
+                PeakLoad.capacity(writer(words[1]), Duration.parse(words[2])).format();
+            case "peak" ->
+                new PeakLoad(writer(words[1]), Duration.parse(words[2]))
+                        .offer(Double.parseDouble(words[3]), Double.parseDouble(words[4]))
+                        .format();
             case "port" -> frontEnd.port();
             default ->
                 run(entrance, Scenario.parse(words[0]), Duration.parse(words[1]), Duration.parse(words[2]))
                         .format();
+        };
+    }
+
+    /** Returns a write of the given size. A peer's caller gives up after the same time as Muster's. */
+    private Supplier<Verdict> writer(String bytes) {
+        byte[] command = new byte[Integer.parseInt(bytes)];
+        new SplittableRandom(1).nextBytes(command);
+        return () -> {
+            try {
+                if (node instanceof MusterContender) {
+                    node.write(command);
+                } else {
+                    node.writeAsync(command).get(Contender.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                }
+                return Verdict.OK;
+            } catch (MusterException e) {
+                return e.outcome() == Outcome.DEFINITE ? Verdict.DEFINITE : Verdict.UNKNOWN;
+            } catch (Exception e) {
+                return e.getCause() instanceof RejectedExecutionException ? Verdict.DEFINITE : Verdict.UNKNOWN;
+            }
         };
     }
 

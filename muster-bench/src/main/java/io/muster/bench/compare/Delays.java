@@ -12,6 +12,7 @@ import java.util.Map;
 final class Delays {
     private static final int SYNC_MICROS = 2000;
     private static final int NETWORK_MICROS = 500;
+    private static final int SLOW_KIB_MICROS = 500;
 
     private final Path file;
     private final String library;
@@ -32,8 +33,17 @@ final class Delays {
 
     /** Switches the delays on or off. The processes have mapped the file, so it must not be truncated. */
     void impose(boolean cloud) throws IOException {
-        ByteBuffer micros = ByteBuffer.allocate(2 * Integer.BYTES).order(ByteOrder.nativeOrder());
-        micros.putInt(cloud ? SYNC_MICROS : 0).putInt(cloud ? NETWORK_MICROS : 0);
+        write(cloud ? SYNC_MICROS : 0, cloud ? NETWORK_MICROS : 0, 0);
+    }
+
+    /** Lets each process sync about 2 MB a second. */
+    void imposeSlowDisk() throws IOException {
+        write(SYNC_MICROS, 0, SLOW_KIB_MICROS);
+    }
+
+    private void write(int syncMicros, int networkMicros, int kibMicros) throws IOException {
+        ByteBuffer micros = ByteBuffer.allocate(3 * Integer.BYTES).order(ByteOrder.nativeOrder());
+        micros.putInt(syncMicros).putInt(networkMicros).putInt(kibMicros);
         Files.write(file, micros.array(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     }
 }

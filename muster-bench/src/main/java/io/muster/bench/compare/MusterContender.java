@@ -31,6 +31,7 @@ final class MusterContender implements Contender {
 
         @Override
         public Long apply(byte[] command, ApplyContext context) {
+            Workload.delayWrite();
             return ++count;
         }
 
@@ -58,6 +59,7 @@ final class MusterContender implements Contender {
                 .port(setup.port())
                 .peers(setup.musterPeers())
                 .dataDirectory(setup.directory())
+                .property("muster.limits.when-full", System.getProperty("bench.when-full", "wait"))
                 .group(MusterNode.DEFAULT_GROUP, counter)
                 .start()
                 .group(MusterNode.DEFAULT_GROUP);

@@ -45,6 +45,7 @@ final class PeerState {
     Payment apply(ByteBuffer command) {
         count.incrementAndGet();
         if (!Workload.HAS_ROWS) {
+            Workload.delayWrite();
             return null;
         }
         Payment payment = Payments.decode(command.duplicate());

@@ -3,6 +3,7 @@ package io.muster.bench.compare;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 
 /** The state that a cluster replicates, and what its writes do. */
 enum Workload {
@@ -24,6 +25,18 @@ enum Workload {
     static final int INTERVAL = Integer.getInteger("bench.interval", 100_000);
 
     static final int ROWS = Integer.getInteger("bench.rows", 100_000);
+
+    /** The time for which a write of the counter sleeps. It stands for a slow write, and leaves the cores idle. */
+    private static final long WRITE_NANOS = 1000 * Long.getLong("bench.write-micros", 0);
+
+    static void delayWrite() {
+        if (WRITE_NANOS > 0) {
+            long end = System.nanoTime() + WRITE_NANOS;
+            for (long left = WRITE_NANOS; left > 0; left = end - System.nanoTime()) {
+                LockSupport.parkNanos(left);
+            }
+        }
+    }
 
     static int randomRow() {
         return ThreadLocalRandom.current().nextInt(ROWS);
