@@ -40,6 +40,9 @@ final class ReleaseHealth {
     // muster.release}. If so, it stays ready when that release opens.
     private volatile boolean early;
     private volatile boolean stalled;
+    // The active release that the agent has last seen, and until when the peers may still be finishing a switch.
+    private volatile long seenActive;
+    private volatile long switchSettlesAt;
 
     ReleaseHealth(
             ReleasedGroup group,
@@ -55,16 +58,27 @@ final class ReleaseHealth {
         this.labels = labels;
         this.standby = new LastingStandby(group, labels);
         this.obstacle = obstacle;
+        this.switchSettlesAt = group.now();
     }
 
     /** Records whether the pending switch is stalled, which only the agent knows, and updates {@code admitted}. */
     void update(ReleaseView view, long stalledNanos) {
         stalled = stalledNanos > STALLED_NANOS;
+        if (isSwitching(view)) {
+            switchSettlesAt = group.now() + STALLED_NANOS;
+        }
+        seenActive = view.ledger().active();
         age.update(view);
         standby.update(view);
         if (!admitted && view.ledger().active() != 0 && whyNotAdmitted(view) == null) {
             admitted = true;
         }
+    }
+
+    private boolean isSwitching(ReleaseView view) {
+        return view.ledger().pending() != null
+                ? !stalled
+                : seenActive != 0 && view.ledger().active() != seenActive;
     }
 
     TrialAge age() {
@@ -188,7 +202,9 @@ final class ReleaseHealth {
         if (!admitted) {
             return whyNotAdmitted(view);
         }
-        return view.runsActiveRelease() || !group.activePeers().isEmpty() ? null : noActivePeer(view);
+        // The nodes apply a switch at different times, so each may briefly see only standbys. Its calls then wait.
+        boolean settling = isSwitching(view) || switchSettlesAt - group.now() > 0;
+        return settling || view.runsActiveRelease() || !group.activePeers().isEmpty() ? null : noActivePeer(view);
     }
 
     /** Returns the error for a build with a migration in a group without releases, or null if it has no migration. */

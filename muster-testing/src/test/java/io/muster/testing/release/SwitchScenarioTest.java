@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of a switch between releases, each in a situation that needs it. */
 @Tag("slow")
@@ -80,6 +82,23 @@ class SwitchScenarioTest {
 
     private void awaitProgress(String id, String step) {
         cluster.await(step, () -> String.valueOf(cluster.status(id).progress()).startsWith(step));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1 n2 n3", "n3 n2 n1", "n2 n3 n1"})
+    void aNodeThatWasReadyStaysReadyThroughASwitch(String order) {
+        start();
+        for (Build build : List.of(B, Build.A)) {
+            for (String id : order.split(" ", -1)) {
+                cluster.deploy(id, build);
+                for (int millis = 0; millis < 3000 || !cluster.isReady(id); millis++) {
+                    sim.runFor(Duration.ofMillis(1));
+                    assertTrue(millis < 60_000, cluster::describe);
+                    assertTrue(ALL.stream().allMatch(each -> each.equals(id) || cluster.isReady(each)), cluster::describe);
+                }
+            }
+            assertTrue(cluster.isActive("n1", build));
+        }
     }
 
     @Test
