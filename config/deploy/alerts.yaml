@@ -150,7 +150,7 @@ groups:
           remedy: problems.md#budget-filling
 
       - alert: MusterTaskNotRunning
-        expr: max by (job, kind) (muster_tasks_not_running) > 0
+        expr: max by (job, kind) (muster_tasks_not_running{kind!="schedule"}) > 0
         for: 5m
         labels:
           severity: critical
@@ -159,7 +159,7 @@ groups:
           remedy: problems.md#task-not-running
 
       - alert: MusterWorkAwaitsCode
-        expr: muster_work_awaiting_code > 0
+        expr: muster_work_awaiting_code > 0 or muster_tasks_not_running{kind="schedule"} > 0
         for: 15m
         labels:
           severity: warning

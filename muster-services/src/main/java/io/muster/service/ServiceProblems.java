@@ -43,7 +43,7 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
     private void findTasks(Findings findings) {
         if (services.runs(Service.LOCKS) && !CopyPause.of(services.node()).isPaused()) {
             findings.add("tasks", () -> services.tasks().notRunning().stream()
-                    .map(task -> ProblemKind.TASK_NOT_RUNNING.inCluster(
+                    .map(task -> kindOf(task).inCluster(
                             task.kind().name().toLowerCase(Locale.ROOT) + " " + task.name(),
                             task.state() == TaskStatus.State.FAILING
                                     ? "it has failed, and waits for its next start"
@@ -55,5 +55,10 @@ record ServiceProblems(Services services, boolean schedulesBackups) {
         if (schedulesBackups) {
             findings.add("backups", () -> BackupSchedule.problems(services.schedules()));
         }
+    }
+
+    /** A schedule without a candidate has been removed from the build, or its nodes are listed as absent. */
+    private static ProblemKind kindOf(TaskStatus task) {
+        return task.kind() == TaskStatus.Kind.SCHEDULE ? ProblemKind.STRANDED_WORK : ProblemKind.TASK_NOT_RUNNING;
     }
 }

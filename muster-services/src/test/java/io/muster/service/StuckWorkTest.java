@@ -104,6 +104,44 @@ class StuckWorkTest extends WorkFixture {
     }
 
     @Test
+    void aLostRunIsListedUntilTheNextGoodOne() {
+        start(8);
+        Schedule daily = Schedule.every(Duration.ofDays(1)).withRunAtOnce(true).withRerun(false);
+        for (String id : List.of("n2", "n3")) {
+            cluster.on(id).schedules().register("billing", daily, run -> {
+                cluster.on(id).node().host().sleep(Duration.ofSeconds(run.triggered() ? 1 : 30));
+            });
+        }
+        run(5);
+        String holder = node().schedules().list().getFirst().holder().orElseThrow().node();
+        cluster.sim().crash(holder);
+        cluster.sim().restart(holder);
+        assertStuck(55, "schedule billing: its last run was lost: its node failed or lost its lease");
+
+        node().schedules().trigger("billing");
+        assertStuck(8);
+    }
+
+    @Test
+    void aRunThatHangsIsListedEvenIfTheNextCountsFromItsEnd() {
+        start(8);
+        Schedule fromEnd = Schedule.every(Duration.ofSeconds(5)).withNextRun(NextRun.FROM_END);
+        node().schedules().register("sweep", fromEnd, run -> run.sleep(Duration.ofDays(1)));
+        assertStuck(660, "schedule sweep: a run does not end, and the next is due");
+    }
+
+    @Test
+    void aScheduleThatNoNodeDeclaresIsNotCritical() throws Exception {
+        start(8);
+        AutoCloseable registration = node().schedules().register("old", Schedule.every(Duration.ofDays(1)), run -> {});
+        run(5);
+        registration.close();
+        run(5);
+        assertEquals(List.of(), listed(ProblemKind.TASK_NOT_RUNNING));
+        assertEquals(List.of("schedule old: no node is a candidate for it"), listed(ProblemKind.STRANDED_WORK));
+    }
+
+    @Test
     void anActivityThatGetsNoSlotNamesTheHolders() {
         start(1);
         List.of(600, 600).forEach(node().jobs().of(Work::export)::enqueue);

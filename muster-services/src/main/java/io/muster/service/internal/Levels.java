@@ -60,5 +60,8 @@ public final class Levels {
     /** Shards and topics: positions that tell a group from a retired one with the same name. */
     public static final int RETURNING_GROUPS = 8;
 
+    /** Locks and schedules: runs that an orderly stop interrupts. */
+    public static final int ORDERLY_STOPS = 8;
+
     private Levels() {}
 }

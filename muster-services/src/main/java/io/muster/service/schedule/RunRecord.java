@@ -25,11 +25,11 @@ public record RunRecord(
         String detail) {
     /** What became of an occurrence. */
     public enum Outcome {
-        /** The task returned. */
+        /** The task returned, and had not seen a cancellation. */
         OK,
         /** The task threw an exception. */
         FAILED,
-        /** The node failed during the last permitted attempt, so the task may have run in part. */
+        /** The last permitted attempt was cut short, so the task may have run in part. */
         LOST,
         /** The task did not run. */
         SKIPPED

@@ -42,6 +42,10 @@ public sealed interface TaskCommand extends CoordinationCommand {
     /** Records that a run begins. */
     record Started(String name, long token, Run run) implements Fenced {}
 
+    /** Records that the holder stops in order during a run, so that this attempt does not count if it is cut short. */
+    @Added(level = Levels.ORDERLY_STOPS)
+    record Stopping(String name, long token, Run run) implements Fenced {}
+
     /** Records the outcome of the run that has begun. */
     record Ended(String name, long token, Run run, String outcome, String detail) implements Fenced {}
 

@@ -243,6 +243,18 @@ public final class LockTable {
         }
     }
 
+    /** Moves the claim that has arrived last to the front of a name's queue. */
+    public void preferNewestWaiter(String name) {
+        Line line = lines.get(name);
+        if (line == null || line.waiting.isEmpty()) {
+            return;
+        }
+        for (ClaimId id : List.copyOf(line.waiting.headMap(line.waiting.lastKey()).values())) {
+            Claim claim = claims.require(id);
+            claims.put(id, new Claim(name, claim.permits(), arrivals.next(), 0, claim.since(), claim.shared()));
+        }
+    }
+
     private boolean heldShared(Line line) {
         return claims.require(line.holding.firstEntry().getValue()).shared();
     }

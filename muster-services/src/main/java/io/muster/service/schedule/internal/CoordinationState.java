@@ -43,11 +43,14 @@ final class CoordinationState implements ServiceLogic<CoordinationCommand, Coord
 
     @Override
     public int level() {
-        return Levels.TIME_OF_DAY;
+        return Levels.ORDERLY_STOPS;
     }
 
     @Override
     public int level(CoordinationCommand command) {
+        if (command instanceof TaskCommand.Stopping) {
+            return Levels.ORDERLY_STOPS;
+        }
         if (command instanceof TaskCommand.SetClock || command instanceof LockCommand.Revoke) {
             return Levels.TIME_OF_DAY;
         }

@@ -21,11 +21,11 @@ import io.muster.service.lock.internal.Tenure;
 import io.muster.service.schedule.NextRun;
 import io.muster.service.schedule.RunRecord;
 import io.muster.service.schedule.Schedule;
-import io.muster.service.schedule.ScheduledRun;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one schedule while this node holds its lock. It records each run in the log before it starts and after it ends.
@@ -34,6 +34,7 @@ final class ScheduleLoop {
     private static final int ATTEMPTS_MAX = 3;
     private static final int DETAIL_MAX = 300;
     private static final String RECOVERED = "the cluster was recovered, so it may have run before";
+    private static final String STOPPED = "its node stopped before it had finished";
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
     /** The longest sleep, which bounds the delay after a step of the clock or a lost notice. */
@@ -55,10 +56,14 @@ final class ScheduleLoop {
     /** Whether this node's replica may lack the loop's last command. */
     private boolean behind;
 
+    /** The run in progress. The thread that cancels the tenure reads it. */
+    private volatile @Nullable RunAttempt current;
+
     private record View(
             TaskTable.Progress progress,
             Optional<Boolean> fromEnd,
             TaskTable.Control control,
+            TaskTable.Stops stops,
             long recoveredAt,
             Instant logTime,
             long lead) {}
@@ -82,7 +87,13 @@ final class ScheduleLoop {
     }
 
     void run() throws InterruptedException {
-        tenure.onCancel(registration.changed()::signal);
+        tenure.onCancel(() -> {
+            registration.changed().signal();
+            RunAttempt running = current;
+            if (running != null) {
+                running.announceStop(group);
+            }
+        });
         // Declare the times that are already stored, if any. That changes nothing, but the reply has the log time.
         String times = group.read(() -> table.progress(name).map(TaskTable.Progress::times))
                 .orElse(schedule.toString());
@@ -140,6 +151,7 @@ final class ScheduleLoop {
                         progress,
                         table.fromEnd(name),
                         table.control(name),
+                        table.stops(name),
                         table.recoveredAt(),
                         table.logTime(),
                         group.clockLead()));
@@ -186,10 +198,16 @@ final class ScheduleLoop {
             if (end(run, RunRecord.Outcome.LOST, "the cluster was recovered, so its outcome is unknown")) {
                 Driver.LOG.log(Level.WARNING, describe(run) + " is lost: the cluster was recovered, and lacks its end");
             }
-        } else if (run.attempt() < firstAttempt || mayRepeat(run)) {
+        } else if (run.attempt() < firstAttempt || mayRepeat(run, view.stops())) {
             execute(new TaskCommand.Run(run.time(), Math.max(firstAttempt, run.attempt() + 1), run.triggered()));
-        } else if (end(run, RunRecord.Outcome.LOST, "its node failed or lost its lease")) {
-            Driver.LOG.log(Level.WARNING, describe(run) + " is lost: its node failed during attempt " + run.attempt());
+        } else {
+            lose(run, view.stops().lastAttempt() == run.attempt() ? STOPPED : "its node failed or lost its lease");
+        }
+    }
+
+    private void lose(TaskCommand.Run run, String reason) throws InterruptedException {
+        if (end(run, RunRecord.Outcome.LOST, reason)) {
+            Driver.LOG.log(Level.WARNING, describe(run) + " is lost in attempt " + run.attempt() + ": " + reason);
         }
     }
 
@@ -201,8 +219,9 @@ final class ScheduleLoop {
         return time < view.recoveredAt() ? ATTEMPTS_MAX + 1 : 1;
     }
 
-    private boolean mayRepeat(TaskCommand.Run run) {
-        return schedule.rerun() && run.attempt() % ATTEMPTS_MAX != 0;
+    private boolean mayRepeat(TaskCommand.Run run, TaskTable.Stops stops) {
+        return schedule.rerun()
+                && (stops.lastAttempt() == run.attempt() || (run.attempt() - stops.count()) % ATTEMPTS_MAX != 0);
     }
 
     private void runTriggered(View view) throws InterruptedException {
@@ -262,27 +281,37 @@ final class ScheduleLoop {
         if (!write(new TaskCommand.Started(name, token, run)) || tenure.aborted()) {
             return;
         }
-        RunContext context = new RunContext(tenure, run);
+        RunAttempt context = new RunAttempt(tenure, run);
+        current = context;
+        if (tenure.cancelled()) {
+            context.announceStop(group);
+        }
         registration.runningSince().set(LogClock.timeOfDay(group.host()));
         Throwable failure = context.attempt(() -> {
             registration.task().run(context);
             return null;
         });
         registration.runningSince().set(null);
+        current = null;
         if (tenure.aborted()) {
             // The run may be incomplete, so the next holder decides about it.
             return;
         }
-        if (failure == null) {
-            end(run, RunRecord.Outcome.OK, "");
-        } else if (tenure.cancelled() && mayRepeat(run)) {
-            // The cancellation may have caused the failure, as when the run is told to end or its connection pool
-            // closes.
-            UserFailures.log(
-                    Level.INFO, describe(run) + " failed while ending, and the next holder repeats it", failure);
-        } else {
+        // The cancellation may have caused a failure, as when the run's connection pool closes.
+        boolean cutShort = failure == null ? context.sawCancellation() : tenure.cancelled();
+        if (cutShort && schedule.rerun()) {
+            if (failure != null) {
+                UserFailures.log(
+                        Level.INFO, describe(run) + " failed while ending, and the next holder repeats it", failure);
+            }
+            context.awaitAnnouncedStop(group);
+        } else if (failure != null) {
             UserFailures.log(Level.WARNING, describe(run) + " failed", failure);
             end(run, RunRecord.Outcome.FAILED, Names.shown(UserFailures.describe(failure), DETAIL_MAX));
+        } else if (cutShort) {
+            lose(run, STOPPED);
+        } else {
+            end(run, RunRecord.Outcome.OK, "");
         }
     }
 
@@ -332,29 +361,5 @@ final class ScheduleLoop {
         Driver.LOG.log(
                 Level.DEBUG, () -> "schedule '" + Namespace.plain(name) + "' tries again: " + failure.getMessage());
         group.host().sleep(RETRY_AFTER);
-    }
-
-    private static final class RunContext extends TaskContext implements ScheduledRun {
-        private final TaskCommand.Run run;
-
-        RunContext(Tenure tenure, TaskCommand.Run run) {
-            super(tenure);
-            this.run = run;
-        }
-
-        @Override
-        public Instant scheduledTime() {
-            return Instant.ofEpochMilli(run.time());
-        }
-
-        @Override
-        public int attempt() {
-            return run.attempt();
-        }
-
-        @Override
-        public boolean triggered() {
-            return run.triggered();
-        }
     }
 }

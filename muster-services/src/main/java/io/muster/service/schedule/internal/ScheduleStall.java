@@ -6,6 +6,7 @@ import io.muster.service.internal.stalls.WorkKind;
 import io.muster.service.lock.internal.Namespace;
 import io.muster.service.schedule.NextRun;
 import io.muster.service.schedule.RunRecord;
+import io.muster.service.schedule.Schedule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -13,6 +14,8 @@ import java.util.Optional;
 
 /** Tells from the run records of a schedule whether it makes progress. The records survive a change of holder. */
 final class ScheduleStall {
+    private static final Duration OPEN_ENDED_MIN = Duration.ofMinutes(10);
+
     private ScheduleStall() {}
 
     /** Returns the stall of the schedule with a stored name, if it has one. */
@@ -24,20 +27,20 @@ final class ScheduleStall {
         }
         List<TaskTable.RecordRow> failed = table.records(name).reversed().stream()
                 .filter(row -> row.run() != null && row.run().attempt() > 0)
-                .takeWhile(row -> row.outcome().equals(RunRecord.Outcome.FAILED.name()))
+                .takeWhile(row -> !row.outcome().equals(RunRecord.Outcome.OK.name()))
                 .toList();
         if (!failed.isEmpty()) {
             String detail = failed.getFirst().detail();
+            boolean lost = failed.getFirst().outcome().equals(RunRecord.Outcome.LOST.name());
             return Optional.of(new Stall(
                     WorkKind.SCHEDULE,
                     subject,
-                    "its last run has failed: " + Causes.of(detail),
+                    lost ? "its last run was lost: " + detail : "its last run has failed: " + Causes.of(detail),
                     detail,
                     Duration.between(Instant.ofEpochMilli(failed.getLast().from()), now)));
         }
         return Optional.ofNullable(registration.runningSince().get())
-                .filter(since -> registration.schedule().nextRun() != NextRun.FROM_END)
-                .flatMap(registration.schedule()::next)
+                .map(since -> overdueAt(table, name, registration.schedule(), since))
                 .filter(next -> next.isBefore(now))
                 .map(next -> new Stall(
                         WorkKind.SCHEDULE,
@@ -45,5 +48,18 @@ final class ScheduleStall {
                         "a run does not end, and the next is due",
                         "",
                         Duration.between(next, now)));
+    }
+
+    /** Returns when a run has taken too long: when it holds up the next occurrence, if the schedule has a fixed one. */
+    private static Instant overdueAt(TaskTable table, String name, Schedule schedule, Instant began) {
+        Optional<Instant> next = schedule.next(began);
+        if (next.isPresent() && schedule.nextRun() != NextRun.FROM_END) {
+            return next.get();
+        }
+        long lastMillis = table.progress(name)
+                .map(progress -> progress.lastEnd() - progress.cursor())
+                .orElse(0L);
+        Instant usual = began.plusMillis(Math.max(OPEN_ENDED_MIN.toMillis(), 2 * lastMillis));
+        return next.filter(usual::isBefore).orElse(usual);
     }
 }

@@ -43,6 +43,7 @@ final class TaskTable {
     private final Table<String, Exit> exits;
     private final Table<String, Progress> schedules;
     private final Table<String, Control> controls;
+    private final Table<String, Stops> stops;
     private final Table<RecordId, RecordRow> records;
     private final Timers<String> abandoned;
     private final Table<String, Deletion> deletions;
@@ -82,6 +83,16 @@ final class TaskTable {
         static final Control NONE = new Control(false, 0, 0);
     }
 
+    /**
+     * The orderly stops during the run that has begun and not ended.
+     *
+     * @param count the number of attempts during which their node stopped
+     * @param lastAttempt the last of these attempts, or 0
+     */
+    record Stops(int count, int lastAttempt) {
+        static final Stops NONE = new Stops(0, 0);
+    }
+
     /** The record of one run, or of a range of skipped occurrences, which has no run. */
     record RecordRow(
             long from,
@@ -117,6 +128,7 @@ final class TaskTable {
         this.records = tables.table("records", RecordId.class, RecordRow.class);
         this.abandoned = tables.timers("abandoned", String.class);
         this.deletions = tables.table("deletions", String.class, Deletion.class);
+        this.stops = tables.table("stops", String.class, Stops.class);
         this.oldDeletions = tables.timers("old-deletions", String.class);
         schedules.index((name, before, after) -> {
             if (after == null) {
@@ -235,6 +247,7 @@ final class TaskTable {
                         ? new CoordinationReply.Early(now)
                         : start(name, progress, started.run(), now);
             }
+            case TaskCommand.Stopping stopping -> recordStop(progress, stopping);
             case TaskCommand.Ended ended -> end(progress, ended, holder.node(), now);
             case TaskCommand.Skipped skipped -> {
                 if (skipped.to() > now) {
@@ -277,6 +290,16 @@ final class TaskTable {
         return new CoordinationReply.Done(now);
     }
 
+    private void recordStop(Progress progress, TaskCommand.Stopping stopping) {
+        Stops before = stops(stopping.name());
+        int attempt = stopping.run().attempt();
+        if (stopping.run().equals(progress.running()) && before.lastAttempt() != attempt) {
+            stops.put(stopping.name(), new Stops(before.count() + 1, attempt));
+            // A rolling restart comes last to the node that has started last.
+            locks.preferNewestWaiter(stopping.name());
+        }
+    }
+
     private void end(Progress progress, TaskCommand.Ended ended, String node, long now) {
         Run run = ended.run();
         if (run.equals(progress.running())) {
@@ -286,6 +309,7 @@ final class TaskTable {
                     ended.name(),
                     new Progress(progress.times(), cursor, lastEnd, null, progress.recorded() + 1),
                     new RecordRow(run.time(), run.time(), 1, ended.outcome(), run, node, ended.detail()));
+            stops.remove(ended.name());
             returnToPresent(ended.name(), now, false);
         }
     }
@@ -368,6 +392,7 @@ final class TaskTable {
     private void remove(String name) {
         exits.remove(name);
         controls.remove(name);
+        stops.remove(name);
         recordIds(name).forEach(records::remove);
         schedules.remove(name);
         fromEnd.remove(name);
@@ -400,6 +425,11 @@ final class TaskTable {
     /** Returns the operators' requests for a schedule. */
     Control control(String name) {
         return Objects.requireNonNullElse(controls.find(name), Control.NONE);
+    }
+
+    /** Returns the orderly stops during the current run of a schedule. */
+    Stops stops(String name) {
+        return Objects.requireNonNullElse(stops.find(name), Stops.NONE);
     }
 
     /** Returns the records of a schedule, oldest first. */
