@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param pause what a switch with this state is expected to cost
  */
 public record Trial(long index, @Nullable String failure, List<String> losses, long nanos, Pause pause) {
-    /** The prefix of a problem that reports lost values, which an operator can accept. */
+    /**
+     * The prefix of a problem that reports lost values, which an operator can accept. Log entries hold it, and replicas
+     * of all versions recognize it while they apply them. So these words are a stored format, and must not change.
+     */
     public static final String LOSS = "it would lose ";
 
     /** The maximum length of the list of lost values in a problem. It leaves room for the remedy in a log entry. */

@@ -60,6 +60,8 @@ final class Link implements SelectionHandler {
      */
     private long deadline;
 
+    private @Nullable String goodbyeText;
+
     private @Nullable Peer peer;
     private @Nullable Lane lane;
     private int peerFrameBytes;
@@ -370,7 +372,8 @@ final class Link implements SelectionHandler {
         if (kind == FrameKind.GOODBYE) {
             LinkFrames.Goodbye goodbye = LinkFrames.goodbye(frame, table.limits);
             DisconnectReason reason = DisconnectReason.of(goodbye.code());
-            end(reason == null ? DisconnectReason.CLOSED_BY_PEER : reason, LinkLog.PEER_REASON_PREFIX + goodbye.text());
+            goodbyeText = goodbye.text();
+            end(reason == null ? DisconnectReason.CLOSED_BY_PEER : reason, LinkLog.PEER_REASON_PREFIX + goodbyeText);
             return;
         }
         kind.checkPlace(state == State.UP);
@@ -472,6 +475,12 @@ final class Link implements SelectionHandler {
         table.stats.ended(reason, established);
         events.onEnd(this, reason, text, established);
         write();
+    }
+
+    /** Returns the text of the peer's goodbye, or null if it has sent none. */
+    @Nullable
+    String goodbyeText() {
+        return goodbyeText;
     }
 
     /** Closes this connection immediately, without sending the queued frames. */

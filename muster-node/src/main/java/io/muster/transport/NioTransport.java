@@ -427,11 +427,12 @@ public final class NioTransport implements Transport {
                 log.clientEnded(peer.nodeId(), reason, text, table.now);
                 return;
             }
-            if (trusted && text.startsWith(LinkLog.PEER_REASON_PREFIX) && (peer != null || dial != null)) {
+            String goodbye = link.goodbyeText();
+            if (trusted && goodbye != null && (peer != null || dial != null)) {
                 long key = peer != null
                         ? peer.key()
                         : dial == null ? 0 : dial.address().key();
-                table.config.policy().onGoodbye(reason, text.substring(LinkLog.PEER_REASON_PREFIX.length()), key);
+                table.config.policy().onGoodbye(reason, goodbye, key);
             }
             if (peer != null && lane != null && peer.link(lane) == link) {
                 peer.link(lane, null);

@@ -4,7 +4,8 @@ import io.temporal.api.failure.v1.Failure;
 
 /**
  * Fails the current workflow task, so that nothing of it is recorded and Temporal repeats it. The message is all that
- * Temporal keeps, so its prefix tells a parked run from a stalled one.
+ * Temporal keeps, so its prefix tells a parked run from a stalled one. Nodes of other versions read the
+ * prefixes, so they are a stored format and must not change.
  */
 final class Halt extends Error {
     static final String PARKED = "the workflow is parked: ";

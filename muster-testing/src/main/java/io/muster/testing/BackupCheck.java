@@ -2,7 +2,6 @@ package io.muster.testing;
 
 import io.muster.Backup;
 import io.muster.BackupException;
-import io.muster.config.StorageKeys;
 import io.muster.node.backup.format.BackupFormat;
 import io.muster.node.backup.format.BackupKeys;
 import io.muster.node.storage.GroupIds;
@@ -117,15 +116,11 @@ public final class BackupCheck {
         try {
             return BackupFormat.verify(in, keys);
         } catch (BackupException e) {
-            // The message of a missing key names a configuration key, which has no effect here.
-            throw keyFile == null && e.reason() == BackupException.Reason.REFUSED && isEncrypted(e)
+            // The only refusal is for a missing key. Its message names a configuration key, which has no effect here.
+            throw keyFile == null && e.reason() == BackupException.Reason.REFUSED
                     ? new BackupException(e.reason(), file + " is encrypted: call keyFile(..) with its key", e)
                     : e;
         }
-    }
-
-    private static boolean isEncrypted(BackupException refusal) {
-        return String.valueOf(refusal.getMessage()).contains(StorageKeys.BACKUP_KEY_FILE.name());
     }
 
     private Backup read(Function<InputStream, Backup> reader) {

@@ -73,7 +73,7 @@ final class HazardGate {
             Thread.currentThread().interrupt();
             return false;
         }
-        return !JoinWait.isIn(node.glance(group));
+        return !(node.group(group) instanceof JoinWait starting && starting.waitsToJoin());
     }
 
     private static MusterConfig joining(MusterConfig config) {

@@ -3,7 +3,6 @@ package io.muster.node.bootstrap;
 import io.muster.MusterConfig;
 import io.muster.codes.ConfigCodes;
 import io.muster.discovery.Discovery;
-import io.muster.inspect.JoinWait;
 import io.muster.node.storage.InitialVoters;
 import io.muster.node.storage.NodeStorage;
 import io.muster.transport.PeerAddress;
@@ -221,11 +220,16 @@ public final class ClusterFormation implements StartupPhase {
     }
 
     @Override
+    public boolean joins() {
+        return joins;
+    }
+
+    @Override
     public String waitReason() {
         String open = silent().isEmpty() ? "" : "waiting for an answer from " + silent();
         String refused = policy.rejections();
         if (joins) {
-            return JoinWait.reason(open.isEmpty() ? "waiting for a cluster at " + listed : open) + refused;
+            return (open.isEmpty() ? "waiting for a cluster at " + listed : open) + " to join their cluster" + refused;
         }
         if (!policy.offers() && !restoring().isEmpty()) {
             return "waiting for " + restoring() + " to restore a backup" + (open.isEmpty() ? "" : "; " + open);

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
  * <p>Confined to the {@code ReleaseAgent}, except for {@link #answer} and {@link #cut}.
  */
 final class KeyCut {
-    /** The reason of an abort after which the base has all keys. */
+    /**
+     * The reason of an abort after which the base has all keys. Log entries and snapshots hold it, and a leader of any
+     * version recognizes it there. So these words are a stored format, and must not change.
+     */
     static final String MISMATCH = "its snapshot has other idempotency keys than the state";
 
     private static final long UNSET = Long.MAX_VALUE;

@@ -195,6 +195,7 @@ record Transition(RunEdit run) {
         }
     }
 
+    /** Returns a prefix that the state holds and a later entry recognizes. It is a stored format. */
     private static String attemptAt(int number, String activity) {
         return "attempt " + number + " at activity '" + activity + "': ";
     }
