@@ -19,7 +19,7 @@ public class CommandRejectedException extends MusterException {
     public enum Reason {
         /** The command is larger than {@code muster.limits.command-size}. */
         TOO_LARGE,
-        /** A value cannot be encoded, for example a cycle, an unsupported type or a string with a lone surrogate. */
+        /** A value cannot be encoded, for example a cycle or an unsupported type. */
         NOT_ENCODABLE
     }
 

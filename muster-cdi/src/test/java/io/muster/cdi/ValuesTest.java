@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.CommandRejectedException;
 import io.muster.testing.scale.Timeouts;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -248,10 +247,8 @@ class ValuesTest {
     }
 
     @Test
-    void textThatHasNoEncodingIsRefusedBeforeAnythingIsSent() {
-        CommandRejectedException thrown =
-                assertThrows(CommandRejectedException.class, () -> bean.echo("lone \ud800 surrogate"));
-        assertEquals(CommandRejectedException.Reason.NOT_ENCODABLE, thrown.reason());
+    void textWithALoneSurrogateArrivesUnchanged() {
+        assertEquals("lone \ud800 surrogate", bean.echo("lone \ud800 surrogate"));
         assertEquals("fine", bean.echo("fine"));
     }
 }

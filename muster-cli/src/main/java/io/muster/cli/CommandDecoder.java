@@ -1,6 +1,7 @@
 package io.muster.cli;
 
 import io.muster.apply.Envelope;
+import io.muster.codec.msgpack.MarkedText;
 import io.muster.json.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -73,7 +74,7 @@ final class CommandDecoder {
             case BOOLEAN -> in.unpackBoolean();
             case INTEGER -> in.unpackBigInteger();
             case FLOAT -> in.unpackDouble();
-            case STRING -> new String(bytes(in.unpackRawStringHeader()), StandardCharsets.UTF_8);
+            case STRING -> text(bytes(in.unpackRawStringHeader()));
             case BINARY -> binary(bytes(in.unpackBinaryHeader()));
             case ARRAY -> list(depth);
             case MAP -> map(depth);
@@ -109,5 +110,10 @@ final class CommandDecoder {
             throw new IOException("longer than the command");
         }
         return in.readPayload(length);
+    }
+
+    private static String text(byte[] content) {
+        String marked = MarkedText.decode(content, 0, content.length);
+        return marked != null ? marked : new String(content, StandardCharsets.UTF_8);
     }
 }

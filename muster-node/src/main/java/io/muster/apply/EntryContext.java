@@ -60,6 +60,12 @@ final class EntryContext extends ReplayScope implements ApplyContext {
     }
 
     @Override
+    protected boolean hasOldLimits() {
+        // A service has no secret. Its leader admits such values only if all members read them.
+        return term > 0 && !GroupSecret.allowsAllValues(secret) && !group.startsWith("muster-");
+    }
+
+    @Override
     public boolean allowsWork() {
         return GroupSecret.allowsWork(secret);
     }

@@ -396,6 +396,12 @@ public final class Envelope {
         return envelope;
     }
 
+    /** Like {@link #allowingWork}, but the writes can also encode the values that older nodes refuse. */
+    public static byte[] allowingAllValues(byte[] envelope) {
+        LONG.set(envelope, envelope.length - 2 * Long.BYTES, GroupSecret.VALUES_MARK);
+        return allowingWork(envelope);
+    }
+
     static boolean setsTime(Payload envelope) {
         return (envelope.asBuffer().get(FLAGS) & SETS_TIME) != 0;
     }

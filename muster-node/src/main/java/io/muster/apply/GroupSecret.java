@@ -21,10 +21,19 @@ record GroupSecret(long term, byte[] bytes) {
      */
     static final long WORK_MARK = 0x6D75_7374_6572_0005L;
 
+    /** Precedes {@link #WORK_MARK} if that leader also knew all members to have {@code LEVEL_ALL_VALUES}. */
+    static final long VALUES_MARK = 0x6D75_7374_6572_0006L;
+
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     static boolean allowsWork(byte[] secret) {
         return secret.length >= Long.BYTES && (long) LONG.get(secret, secret.length - Long.BYTES) == WORK_MARK;
+    }
+
+    static boolean allowsAllValues(byte[] secret) {
+        return allowsWork(secret)
+                && secret.length >= 2 * Long.BYTES
+                && (long) LONG.get(secret, secret.length - 2 * Long.BYTES) == VALUES_MARK;
     }
 
     static GroupSecret read(Unpacker in) {

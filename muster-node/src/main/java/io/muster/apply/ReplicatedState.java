@@ -556,6 +556,11 @@ public final class ReplicatedState {
         return GroupSecret.allowsWork(secret.bytes());
     }
 
+    /** Like {@link #allowsWork}, for {@code HandshakeInfo.LEVEL_ALL_VALUES}. */
+    public boolean allowsAllValues() {
+        return GroupSecret.allowsAllValues(secret.bytes());
+    }
+
     /** Returns the number of open client sessions. */
     public int openSessions() {
         return sessions.size();

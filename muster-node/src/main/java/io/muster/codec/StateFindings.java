@@ -1,7 +1,7 @@
 package io.muster.codec;
 
 import io.muster.codec.msgpack.NotEncodableException;
-import io.muster.codec.type.OlderReaders;
+import io.muster.codec.msgpack.OlderReaders;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -64,7 +64,7 @@ public final class StateFindings implements AutoCloseable {
             return surveyor.apply(states);
         }
         // The notes of a survey fit only one form of shared objects.
-        Object key = List.of(states, OlderReaders.exist());
+        Object key = List.of(states, OlderReaders.exist(), OlderReaders.limitValues());
         if (current.survey == null || !key.equals(current.surveyed)) {
             current.survey = surveyor.apply(states);
             current.surveyed = key;

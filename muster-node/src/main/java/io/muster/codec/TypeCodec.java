@@ -1,7 +1,9 @@
 package io.muster.codec;
 
+import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.SpareBuffers;
@@ -16,7 +18,6 @@ import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.SharedValues;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.type.Losses;
-import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Resolved;
 import io.muster.platform.ReplayScope;
 import java.lang.reflect.Type;
@@ -344,10 +345,19 @@ public final class TypeCodec<T> {
      *
      * @throws NotEncodableException if the value cannot be encoded
      */
-    @SuppressWarnings("unchecked") // the value has the type of the shape
     public long digest(@Nullable T value) {
+        return digest(value, Digests.VALUE_ROOT);
+    }
+
+    /** Like {@link #digest}, but allows the depth of a state. */
+    public long digestOfState(@Nullable T value) {
+        return digest(value, 0);
+    }
+
+    @SuppressWarnings("unchecked") // the value has the type of the shape
+    private long digest(@Nullable T value, int depth) {
         try {
-            return recursive && value != null ? Graphs.digest((Shape<Object>) shape, value) : shape.fold(value, 0);
+            return recursive && value != null ? Graphs.digest((Shape<Object>) shape, value) : shape.fold(value, depth);
         } catch (RuntimeException e) {
             throw NotEncodableException.of(where, e);
         }
@@ -400,7 +410,7 @@ public final class TypeCodec<T> {
     @SuppressWarnings("try") // it acts through the current thread
     public byte[] encodeCopy(@Nullable T value) {
         if (nested) {
-            try (OlderReaders unused = new OlderReaders(true)) {
+            try (OlderReaders unused = new OlderReaders(OlderReaders.Oldest.WITHOUT_SHARED_VALUES)) {
                 return encodeWithOrders(value);
             } catch (NotEncodableException tooLarge) {
                 // Any other failure recurs below.

@@ -25,7 +25,7 @@ public final class Json {
 
     /** Returns a value as one line of JSON. An empty {@link Optional} is null, and an unknown type is its text. */
     public static String write(@Nullable Object value) {
-        return JsonText.write(tree(value), true);
+        return JsonText.write(tree(value), JsonText.Escapes.FOR_DISPLAY);
     }
 
     private static @Nullable Object tree(@Nullable Object value) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** Converts between JSON text and trees of maps, lists, strings, booleans, numbers and null. */
 public final class JsonText {
     private static final int DEPTH_MAX = 64;
+    /** The maximum depth of a value in a state, as in {@code Packer}. */
+    private static final int STATE_DEPTH_MAX = 256;
 
     /**
      * The maximum length and decimal exponent of a JSON number. They are limited because arithmetic on huge numbers
@@ -30,6 +32,8 @@ public final class JsonText {
         EXACT(false),
         /** See {@link JsonText#parseKeepingDoubles}. */
         KEEPING_DOUBLES(false),
+        /** See {@link JsonText#parseState}. */
+        STATE(false),
         /** See {@link Json#parse}. */
         LONGS_AND_DOUBLES(true),
         /** See {@link Json#parseExactly}. */
@@ -39,6 +43,26 @@ public final class JsonText {
 
         Rules(boolean lastMemberWins) {
             this.lastMemberWins = lastMemberWins;
+        }
+    }
+
+    /** The characters that a writer escapes. */
+    enum Escapes {
+        REQUIRED,
+        LONE_SURROGATES,
+        /** Also line separators and all surrogates. */
+        FOR_DISPLAY;
+
+        boolean covers(String text, int index) {
+            char c = text.charAt(index);
+            return switch (this) {
+                case REQUIRED -> false;
+                case LONE_SURROGATES ->
+                    Character.isHighSurrogate(c)
+                            ? text.codePointAt(index) == c
+                            : Character.isLowSurrogate(c) && text.codePointBefore(index + 1) == c;
+                case FOR_DISPLAY -> Character.isSurrogate(c) || c == 0x2028 || c == 0x2029;
+            };
         }
     }
 
@@ -78,6 +102,14 @@ public final class JsonText {
         return read(text, Rules.KEEPING_DOUBLES);
     }
 
+    /**
+     * Like {@link #parseKeepingDoubles}, for the text of a value that is already in a state. It may be nested more
+     * deeply, and have any number.
+     */
+    public static @Nullable Object parseState(String text) {
+        return read(text, Rules.STATE);
+    }
+
     static @Nullable Object read(String text, Rules rules) {
         return new JsonText(text, LinkedHashMap::new, rules).document();
     }
@@ -105,28 +137,32 @@ public final class JsonText {
 
     /**
      * Formats a tree of maps, lists, strings, booleans and numbers as compact JSON. NaN, infinities and objects of any
-     * other class are written as strings.
+     * other class are written as strings. A lone surrogate is escaped, because UTF-8 cannot express it.
      */
     public static String write(@Nullable Object tree) {
-        return write(tree, false);
+        return write(tree, Escapes.LONE_SURROGATES);
     }
 
-    /** With {@code forDisplay}, also escapes line separators, and surrogates, which may be unpaired. */
-    static String write(@Nullable Object tree, boolean forDisplay) {
+    /** Like {@link #write}, but escapes no surrogate. Digests and stored orders depend on this text. */
+    public static String writeForComparison(@Nullable Object tree) {
+        return write(tree, Escapes.REQUIRED);
+    }
+
+    static String write(@Nullable Object tree, Escapes escapes) {
         StringBuilder out = new StringBuilder();
-        write(out, tree, forDisplay);
+        write(out, tree, escapes);
         return out.toString();
     }
 
-    private static void write(StringBuilder out, @Nullable Object tree, boolean forDisplay) {
+    private static void write(StringBuilder out, @Nullable Object tree, Escapes escapes) {
         switch (tree) {
             case null -> out.append("null");
             case Map<?, ?> map -> {
                 String separator = "";
                 out.append('{');
                 for (Map.Entry<?, ?> entry : map.entrySet()) {
-                    quote(out.append(separator), String.valueOf(entry.getKey()), forDisplay);
-                    write(out.append(':'), entry.getValue(), forDisplay);
+                    quote(out.append(separator), String.valueOf(entry.getKey()), escapes);
+                    write(out.append(':'), entry.getValue(), escapes);
                     separator = ",";
                 }
                 out.append('}');
@@ -135,29 +171,28 @@ public final class JsonText {
                 String separator = "";
                 out.append('[');
                 for (Object element : list) {
-                    write(out.append(separator), element, forDisplay);
+                    write(out.append(separator), element, escapes);
                     separator = ",";
                 }
                 out.append(']');
             }
-            case Double number when !Double.isFinite(number) -> quote(out, number.toString(), forDisplay);
-            case Float number when !Float.isFinite(number) -> quote(out, number.toString(), forDisplay);
+            case Double number when !Double.isFinite(number) -> quote(out, number.toString(), escapes);
+            case Float number when !Float.isFinite(number) -> quote(out, number.toString(), escapes);
             case Number number -> out.append(number);
             case Digits digits -> out.append(digits);
             case Boolean flag -> out.append(flag);
-            default -> quote(out, tree.toString(), forDisplay);
+            default -> quote(out, tree.toString(), escapes);
         }
     }
 
-    private static void quote(StringBuilder out, String value, boolean forDisplay) {
+    private static void quote(StringBuilder out, String value, Escapes escapes) {
         out.append('"');
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             int known = "\"\\\n\r\t".indexOf(c);
             if (known >= 0) {
                 out.append('\\').append("\"\\nrt".charAt(known));
-            } else if (Character.isISOControl(c)
-                    || (forDisplay && (Character.isSurrogate(c) || c == 0x2028 || c == 0x2029))) {
+            } else if (Character.isISOControl(c) || escapes.covers(value, i)) {
                 out.append('\\').append('u').append(HexFormat.of().toHexDigits(c));
             } else {
                 out.append(c);
@@ -167,8 +202,9 @@ public final class JsonText {
     }
 
     private @Nullable Object value(int depth) {
-        if (depth > DEPTH_MAX) {
-            throw expected("at most " + DEPTH_MAX + " levels");
+        int limit = rules == Rules.STATE ? STATE_DEPTH_MAX : DEPTH_MAX;
+        if (depth > limit) {
+            throw expected("at most " + limit + " levels");
         } else if (accept('"')) {
             return string();
         } else if (accept('{')) {
@@ -203,7 +239,7 @@ public final class JsonText {
 
     private Object number(String word, boolean whole) {
         return switch (rules) {
-            case EXACT, KEEPING_DOUBLES -> exactNumber(word);
+            case EXACT, KEEPING_DOUBLES, STATE -> exactNumber(word);
             case LONGS_AND_DOUBLES -> whole ? (Object) Long.valueOf(word) : (Object) Double.valueOf(word);
             case LONGS_AND_DIGITS ->
                 whole && word.length() <= 20 && new BigInteger(word).bitLength() < Long.SIZE
@@ -215,11 +251,11 @@ public final class JsonText {
     private Object exactNumber(String word) {
         BigDecimal number;
         try {
-            number = decimal(word);
+            number = rules == Rules.STATE ? new BigDecimal(word) : decimal(word);
         } catch (NumberFormatException e) {
             throw expected("a number of at most " + DIGITS_MAX + " digits");
         }
-        if (rules == Rules.KEEPING_DOUBLES
+        if (rules != Rules.EXACT
                 && (word.equals("-0.0")
                         || (number.scale() == 0
                                 && word.contains("E")

@@ -39,6 +39,20 @@ public abstract class ReplayScope {
         return scope != null && scope.isSharedWithOlder();
     }
 
+    /**
+     * Returns whether the calling thread applies an entry in which encoding must fail for the values that nodes below
+     * {@code HandshakeInfo.LEVEL_ALL_VALUES} refuse. Such a failure can be the result of a write.
+     */
+    public static boolean needsOldLimits() {
+        ReplayScope scope = CURRENT.get();
+        return scope != null && scope.hasOldLimits();
+    }
+
+    /** Returns the answer of {@link #needsOldLimits} in this scope. */
+    protected boolean hasOldLimits() {
+        return false;
+    }
+
     /** Returns whether this entry may start work. If not, a version of Muster that cannot do so may apply it too. */
     public boolean allowsWork() {
         return false;

@@ -68,6 +68,12 @@ public record HandshakeInfo(
     public static final int LEVEL_WORK = 5;
 
     /**
+     * The level from which a node encodes a string with a lone surrogate and a locale without a tag, and saves a state
+     * with deeper and larger values than an argument may have.
+     */
+    public static final int LEVEL_ALL_VALUES = 6;
+
+    /**
      * The maximum number of replicated command types that a node lists as supported in its handshake. The list must fit
      * in the handshake frame.
      */

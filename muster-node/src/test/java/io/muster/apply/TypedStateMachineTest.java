@@ -185,7 +185,7 @@ class TypedStateMachineTest {
     @Test
     void commandsThatCannotBeEncodedAreRejectedAtTheCaller() {
         TypedStateMachine ledger = TypedStateMachine.of(new Ledger());
-        for (Object wrong : new Object[] {"no post", new Post("\ud800", 1)}) {
+        for (Object wrong : new Object[] {"no post", 1}) {
             CommandRejectedException e = assertThrows(CommandRejectedException.class, () -> ledger.encode(wrong));
             assertEquals(CommandRejectedException.Reason.NOT_ENCODABLE, e.reason());
         }

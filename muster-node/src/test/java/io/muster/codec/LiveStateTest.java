@@ -233,7 +233,7 @@ class LiveStateTest {
     }
 
     @Test
-    void aSnapshotHasTheSameNestingLimitAsAMethodArgument() {
+    void aSnapshotCanBeReadUpToItsNestingLimit() {
         class Deep {
             Samples.@Nullable Chain chain;
         }
@@ -241,15 +241,14 @@ class LiveStateTest {
                 new Codecs(List.of()), Deep.class, f -> f.getName().equals("chain"), "");
         Deep holder = new Deep();
         LiveState live = deep.of(holder);
-        for (int i = 0; i < Packer.DEPTH_MAX; i++) {
+        for (int i = 0; i < Packer.STATE_DEPTH_MAX; i++) {
             holder.chain = new Samples.Chain(i, holder.chain);
         }
-        Samples.codec(Samples.Chain.class).encode(holder.chain);
         long digest = deep.digest(holder);
         read(live, bytes(live));
         assertEquals(digest, deep.digest(holder));
         holder.chain = new Samples.Chain(0, holder.chain);
-        assertThrows(NotEncodableException.class, () -> bytes(live), "nor would it be one");
+        assertThrows(NotEncodableException.class, () -> bytes(live));
     }
 
     @Dropped({"Aaa.balance", "Zzz.balance"})

@@ -132,9 +132,7 @@ final class RandomValues {
         int alphabet = random.nextInt(3) == 0 ? 0x11_0000 : 0x7f;
         while (text.length() < length) {
             int code = random.nextInt(alphabet);
-            if (code < Character.MIN_SURROGATE || code > Character.MAX_SURROGATE) {
-                text.appendCodePoint(code);
-            }
+            text.appendCodePoint(code);
         }
         return text.toString();
     }

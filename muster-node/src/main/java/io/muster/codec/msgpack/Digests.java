@@ -12,6 +12,9 @@ import java.nio.ByteOrder;
  */
 public final class Digests {
     public static final long NIL = 0x6d75737465726e69L;
+    /** The depth at which to begin a hash that must end where an argument does. A state begins at 0. */
+    public static final int VALUE_ROOT = Packer.STATE_DEPTH_MAX - Packer.DEPTH_MAX;
+
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -64,11 +67,11 @@ public final class Digests {
 
     /**
      * Returns {@code depth + 1}, the nesting depth for hashing a value's children. Throws if that exceeds the nesting
-     * limit of {@link Packer}.
+     * limit of a state.
      */
     public static int below(int depth) {
-        if (depth >= Packer.DEPTH_MAX) {
-            throw Packer.tooDeep();
+        if (depth >= Packer.STATE_DEPTH_MAX) {
+            throw Packer.tooDeep(Packer.STATE_DEPTH_MAX);
         }
         return depth + 1;
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Thrown when a type or value cannot be encoded; nothing has been sent.
  *
  * <p>At deployment it names an unsupported type. At run time it names a value that breaks a rule that types cannot
- * express: a cycle, a lone surrogate or an undeclared subclass. {@link #path()} gives the location.
+ * express: a cycle or an undeclared subclass. {@link #path()} gives the location.
  *
  * <p>If the result of a command cannot be encoded, this exception is stored as the result. Its stored name and its
  * run-time messages are therefore replicated data, and must be the same in every version.
@@ -24,6 +24,7 @@ public final class NotEncodableException extends RuntimeException {
     private final String path;
     private final String reason;
     private final String advice;
+    private final boolean tooDeep;
 
     /**
      * Creates an exception that says which type or value cannot be encoded, why, and how to fix it.
@@ -38,10 +39,16 @@ public final class NotEncodableException extends RuntimeException {
 
     /** Creates an exception with a cause. */
     public NotEncodableException(String path, String reason, String advice, @Nullable Throwable cause) {
+        this(path, reason, advice, cause, false);
+    }
+
+    // A subclass cannot stand for the depth, because the name of the class is stored.
+    NotEncodableException(String path, String reason, String advice, @Nullable Throwable cause, boolean tooDeep) {
         super((path.isEmpty() ? "" : path + ": ") + reason + ". " + advice, cause);
         this.path = path;
         this.reason = reason;
         this.advice = advice;
+        this.tooDeep = tooDeep;
     }
 
     /**
@@ -67,7 +74,17 @@ public final class NotEncodableException extends RuntimeException {
         if (place.isEmpty() || path.length() > PATH_MAX) {
             return this;
         }
-        return new NotEncodableException(path.isEmpty() ? place : place + ": " + path, reason, advice, getCause());
+        return new NotEncodableException(
+                path.isEmpty() ? place : place + ": " + path, reason, advice, getCause(), tooDeep);
+    }
+
+    NotEncodableException withAdvice(String other) {
+        return new NotEncodableException(path, reason, other, getCause(), tooDeep);
+    }
+
+    /** Returns whether the value is nested too deeply, or has a cycle. */
+    public boolean isTooDeep() {
+        return tooDeep;
     }
 
     /**

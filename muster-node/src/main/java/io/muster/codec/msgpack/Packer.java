@@ -23,14 +23,24 @@ import org.jspecify.annotations.Nullable;
  * <p>An instance is confined to one thread and writes one value. Its content is undefined after an exception.
  */
 public final class Packer {
-    /** The maximum nesting depth of arrays and maps. The limit also stops the encoding of cyclic values. */
+    /**
+     * The maximum nesting depth of arrays and maps in arguments, results and the values of services. The limit also
+     * stops the encoding of cyclic values.
+     */
     public static final int DEPTH_MAX = 64;
     /**
+     * The maximum nesting depth in a state and in the copies of its parts. It is greater, because a write may put any
+     * argument inside other values. The stack of a thread bounds it.
+     */
+    public static final int STATE_DEPTH_MAX = 256;
+    /**
      * The maximum size of an encoded value, in bytes. Even a small object graph may reach it, because an object is
-     * written once for each reference to it. When writing to a stream, the limit applies to each string and byte array
-     * instead.
+     * written once for each reference to it. It does not apply to a stream.
      */
     public static final int BYTES_MAX = 64 << 20;
+
+    /** The maximum size of one string or byte array in a stream, which is about that of an array. */
+    static final int STREAMED_BYTES_MAX = Integer.MAX_VALUE - 8;
 
     /** The fewest elements for which a collection is deferred. Encoding a smaller one is as fast as copying it. */
     public static final int DEFERRED_MIN = 1 << 10;
@@ -51,10 +61,11 @@ public final class Packer {
 
     private byte[] buffer;
     private int size;
-    /** The current nesting depth of the arrays and maps being written, from 0 to {@link #DEPTH_MAX}. */
+    /** The current nesting depth of the arrays and maps being written, from 0 to {@link #STATE_DEPTH_MAX}. */
     private int depth;
 
     private boolean lent;
+    private boolean shallow;
     private boolean exact;
     private OrderPolicy sortOrders = OrderPolicy.IGNORE;
 
@@ -133,8 +144,14 @@ public final class Packer {
 
     /** Like {@link #discarding}, but the packer ignores the classes and comparators of collections. */
     public static Packer exploring(Object attachment) {
+        return exploring(attachment, true);
+    }
+
+    /** Like {@link #exploring(Object)}, but allows only {@link #DEPTH_MAX} unless {@code deep} is true. */
+    public static Packer exploring(Object attachment, boolean deep) {
         Packer out = new Packer(attachment);
         out.exact = false;
+        out.shallow = !deep;
         return out;
     }
 
@@ -400,24 +417,21 @@ public final class Packer {
         head64(0xcb, Double.doubleToRawLongBits(value));
     }
 
-    /** Writes a string as UTF-8. Rejects a lone surrogate, which would not decode to the same string. */
+    /** Writes a string as UTF-8, or as a {@link MarkedText} if it has a lone surrogate. */
     public void string(String value) {
         int chars = value.length();
         byte[] encoded = chars >= BULK_CHARS_MIN && chars <= STREAM_BUFFER ? Utf8.encodeInBulk(value) : null;
         if (encoded == null && chars <= 0xff && chars + 2 <= buffer.length - size && putAscii(value, chars)) {
             return;
         }
-        int bytes = encoded == null ? Utf8.length(value) : encoded.length;
-        if (bytes <= 31) {
-            put(0xa0 | bytes);
-        } else if (bytes <= 0xff) {
-            head8(0xd9, bytes);
-        } else if (bytes <= 0xffff) {
-            head16(0xda, bytes);
-        } else {
-            head32(0xdb, bytes);
+        long length = encoded == null ? Utf8.length(value) : encoded.length;
+        if (length < 0) {
+            OlderReaders.check(new NotEncodableException(
+                    "", "a string with a lone surrogate at index " + ~length, "Send only well-formed strings"));
+            markedText(value);
+            return;
         }
-        ensure(bytes);
+        int bytes = beginString(length);
         if (encoded != null) {
             System.arraycopy(encoded, 0, buffer, size, bytes);
             size += bytes;
@@ -429,6 +443,30 @@ public final class Packer {
         } else {
             size = Utf8.encode(value, buffer, size);
         }
+    }
+
+    /** Writes a string in the form that older nodes reject. Call {@link OlderReaders#check} first. */
+    public void markedText(String value) {
+        int bytes = beginString(MarkedText.length(value));
+        MarkedText.encode(value, buffer, size);
+        size += bytes;
+    }
+
+    /** Writes the header of a string, makes room for its content, and returns the length. */
+    private int beginString(long length) {
+        checkLength(length);
+        int bytes = (int) length;
+        if (bytes <= 31) {
+            put(0xa0 | bytes);
+        } else if (bytes <= 0xff) {
+            head8(0xd9, bytes);
+        } else if (bytes <= 0xffff) {
+            head16(0xda, bytes);
+        } else {
+            head32(0xdb, bytes);
+        }
+        ensure(bytes);
+        return bytes;
     }
 
     /** Writes a short string in one pass, and returns false if it has turned out not to be ASCII. */
@@ -518,24 +556,51 @@ public final class Packer {
     }
 
     private void enter() {
-        if (++depth > DEPTH_MAX) {
-            throw tooDeep();
+        if (++depth <= DEPTH_MAX) {
+            return;
+        }
+        if (shallow || !(writesState() || sortOrders == OrderPolicy.KEEP)) {
+            throw tooDeep(DEPTH_MAX);
+        }
+        if (OlderReaders.limitValues()) {
+            OlderReaders.check(tooDeep(DEPTH_MAX));
+        }
+        if (depth > STATE_DEPTH_MAX) {
+            throw tooDeep(STATE_DEPTH_MAX);
         }
     }
 
-    /** Returns the failure for a value that is nested deeper than {@link #DEPTH_MAX}. */
-    public static NotEncodableException tooDeep() {
-        return new NotEncodableException(
-                "",
-                "nested more than " + DEPTH_MAX + " deep, or a cycle",
-                "Values are trees: refer to other objects by key, or flatten the structure");
+    /** Returns whether this packer writes or examines a state, or a part of one. */
+    public boolean writesState() {
+        return sink != null || exact;
     }
 
-    static NotEncodableException tooLong() {
+    /** Returns the failure for a value that is nested deeper than a limit. */
+    public static NotEncodableException tooDeep(int limit) {
         return new NotEncodableException(
                 "",
-                "longer than " + BYTES_MAX + " bytes when encoded",
-                "Split the value, or store it outside the cluster");
+                "nested more than " + limit + " deep, or a cycle",
+                "Values are trees: refer to other objects by key, or flatten the structure",
+                null,
+                true);
+    }
+
+    private void checkLength(long bytes) {
+        if (bytes <= BYTES_MAX) {
+            return;
+        }
+        if (sink == null) {
+            throw tooLong(BYTES_MAX);
+        }
+        OlderReaders.check(tooLong(BYTES_MAX));
+        if (bytes > STREAMED_BYTES_MAX) {
+            throw tooLong(STREAMED_BYTES_MAX);
+        }
+    }
+
+    private static NotEncodableException tooLong(int limit) {
+        return new NotEncodableException(
+                "", "longer than " + limit + " bytes when encoded", "Split the value, or store it outside the cluster");
     }
 
     private void put(int b) {
@@ -589,10 +654,8 @@ public final class Packer {
             }
         }
         long need = (long) size + more;
-        if (need > BYTES_MAX) {
-            throw tooLong();
-        }
-        int length = (int) Math.min(BYTES_MAX, Math.max(need, 2L * buffer.length));
+        checkLength(need);
+        int length = (int) Math.max(need, Math.min(BYTES_MAX, 2L * buffer.length));
         buffer = lent ? SpareBuffers.exchange(buffer, length) : Arrays.copyOf(buffer, length);
     }
 

@@ -38,7 +38,7 @@ public final class Unpacker {
     private int end;
     /** The index of the next unread byte in {@code bytes}; at most {@code end}. */
     private int at;
-    /** The current nesting depth of the arrays and maps being read, from 0 to {@link Packer#DEPTH_MAX}. */
+    /** The current nesting depth of the arrays and maps being read, from 0 to {@link Packer#STATE_DEPTH_MAX}. */
     private int depth;
 
     private boolean exact;
@@ -329,7 +329,7 @@ public final class Unpacker {
         };
     }
 
-    /** Reads a string; bytes that are not UTF-8 are refused. */
+    /** Reads a string; bytes that are neither UTF-8 nor a {@link MarkedText} are refused. */
     public String string() {
         int length = stringLength();
         need(length);
@@ -431,8 +431,9 @@ public final class Unpacker {
     }
 
     private void enter() {
-        if (++depth > Packer.DEPTH_MAX) {
-            throw malformed("nested more than " + Packer.DEPTH_MAX + " deep");
+        int limit = exact || source != null ? Packer.STATE_DEPTH_MAX : Packer.DEPTH_MAX;
+        if (++depth > limit) {
+            throw malformed("nested more than " + limit + " deep");
         }
     }
 
@@ -505,7 +506,8 @@ public final class Unpacker {
 
     /** Returns whether {@code length} bytes are available, and reads them from the stream if necessary. */
     private boolean has(long length) {
-        return length <= end - at || (source != null && length <= Packer.BYTES_MAX && fetch(source, (int) length));
+        return length <= end - at
+                || (source != null && length <= Packer.STREAMED_BYTES_MAX && fetch(source, (int) length));
     }
 
     private boolean fetch(InputStream from, int length) {
@@ -516,7 +518,7 @@ public final class Unpacker {
         while (end < length) {
             if (end == bytes.length) {
                 // Grow only as bytes arrive, because the announced length may be false.
-                bytes = Arrays.copyOf(bytes, 2 * bytes.length);
+                bytes = Arrays.copyOf(bytes, (int) Math.min(length, 2L * bytes.length));
             }
             int count;
             try {

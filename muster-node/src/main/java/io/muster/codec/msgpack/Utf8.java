@@ -8,7 +8,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Converts between strings and UTF-8, and rejects what would not convert back. */
+/** Converts between well-formed strings and UTF-8. {@link MarkedText} has the other strings. */
 final class Utf8 {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
     private static final long HIGH_BITS = 0x8080808080808080L;
@@ -42,7 +42,7 @@ final class Utf8 {
         return (zeros & HIGH_BITS) == 0 ? bytes : null;
     }
 
-    /** Encodes a string that {@link #length} has accepted, and returns the offset after its last byte. */
+    /** Encodes a string without a lone surrogate, and returns the offset after its last byte. */
     static int encode(String value, byte[] buffer, int offset) {
         int at = offset;
         for (int i = 0; i < value.length(); i++) {
@@ -70,6 +70,10 @@ final class Utf8 {
 
     /** Decodes a string strictly. {@code position} is its place in the input, for the error message. */
     static String decode(byte[] bytes, int from, int length, long position) {
+        String marked = MarkedText.decode(bytes, from, length);
+        if (marked != null) {
+            return marked;
+        }
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -80,8 +84,8 @@ final class Utf8 {
         }
     }
 
-    /** Returns the number of bytes of a string. Rejects a lone surrogate and a string that is too long. */
-    static int length(String value) {
+    /** Returns the number of bytes of a string, or the complement of the index of its first lone surrogate. */
+    static long length(String value) {
         int chars = value.length();
         long bytes = chars;
         for (int i = 0; i < chars; i++) {
@@ -97,13 +101,9 @@ final class Utf8 {
                 bytes += 2;
                 i++;
             } else {
-                throw new NotEncodableException(
-                        "", "a string with a lone surrogate at index " + i, "Send only well-formed strings");
+                return ~i;
             }
         }
-        if (bytes > Packer.BYTES_MAX) {
-            throw Packer.tooLong();
-        }
-        return (int) bytes;
+        return bytes;
     }
 }

@@ -32,13 +32,14 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
 
     private void write(Packer out, Collection<Object> value, @Nullable Object initial) {
         CollectionForms.begin(out, value, initial, declared, kind);
+        Class<?> type = value.getClass();
         int count = value.size();
         out.array(count);
         if (Tracker.canWait(out, count) && inner.isPlain()) {
             Collection<Object> held = Arrays.asList(value.toArray());
-            out.later(SharedValues.ofField(out, this, value, rest -> write(rest, held, count)));
+            out.later(SharedValues.ofField(out, this, value, rest -> write(rest, held, count, type)));
         } else if (count >= Packer.DEFERRED_MIN && out.exact() && Graphs.isDeferred(this, value)) {
-            SharedValues.ofField(out, this, value, to -> write(to, value, count))
+            SharedValues.ofField(out, this, value, to -> write(to, value, count, type))
                     .accept(out);
         } else if (count > 0) {
             GraphWriter graph = Extensions.of(out).writer();
@@ -53,33 +54,34 @@ public record CollectionShape(Class<?> declared, Containers.Kind<Collection<Obje
                     graph != null && out.sorts() && Containers.hasNoOrder(value)
                             ? graph.ordered(value, inner, element -> element)
                             : value,
-                    count);
+                    count,
+                    type);
         }
         out.end();
     }
 
-    private void write(Packer out, Collection<Object> value, int count) {
+    private void write(Packer out, Collection<Object> value, int count, Class<?> type) {
         int written = 0;
         ElementPrefetcher elements =
                 new ElementPrefetcher(count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
         for (Object element : value) {
             if (elements.add(element)) {
-                written += write(out, elements);
+                written += write(out, elements, type);
             }
         }
-        written += write(out, elements);
+        written += write(out, elements, type);
         if (written != count) {
             throw new NotEncodableException("", "a collection that changes while it is encoded", "Pass a copy");
         }
         elements.sort(out);
     }
 
-    private int write(Packer out, ElementPrefetcher elements) {
+    private int write(Packer out, ElementPrefetcher elements, Class<?> type) {
         int count = elements.fetch(out);
         for (int i = 0; i < count; i++) {
             Object element = elements.at(i);
             if (element == null && !kind.nullKeys()) {
-                throw Containers.nullInside();
+                Containers.checkNull(out, type);
             }
             elements.begin(out);
             Tracker.write(out, inner, element, null);

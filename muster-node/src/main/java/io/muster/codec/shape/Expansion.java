@@ -1,7 +1,7 @@
 package io.muster.codec.shape;
 
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
-import io.muster.codec.type.OlderReaders;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

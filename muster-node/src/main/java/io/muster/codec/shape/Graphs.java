@@ -59,7 +59,7 @@ public final class Graphs {
         Expansion.Mode mode = out.sorts() ? Expansion.Mode.LOGGED : Expansion.Mode.WHOLE;
         Expansion tree = new Expansion(mode);
         if ((out.exact() && isDeferred(shape, value))
-                || (isTree(trial(tree, outer.named(), null), shape, value, initial) && !tree.isExcessive())) {
+                || (isTree(trial(tree, outer.named(), null, false), shape, value, initial) && !tree.isExcessive())) {
             Tracker.write(out, shape, value, initial);
             return;
         }
@@ -67,7 +67,7 @@ public final class Graphs {
         SharedValues shared = null;
         if (nodes < 0) {
             Expansion repeats = new Expansion(Expansion.Mode.SHARED);
-            nodes = explore(repeats, outer.named(), shape, value, initial).size();
+            nodes = explore(repeats, outer.named(), shape, value, initial, true).size();
             shared = new SharedValues(repeats::isRepeated);
         }
         GraphWriter writer = new GraphWriter();
@@ -88,13 +88,14 @@ public final class Graphs {
      */
     private static int nodesIfUnshared(
             Packer out, Expansion graph, Shape<Object> shape, Object value, @Nullable Object initial) {
+        Tracker tracker = Tracker.of(out);
+        boolean undoes = tracker != null && tracker.undoes();
         try {
-            int nodes = explore(graph, Extensions.of(out).named(), shape, value, initial)
+            int nodes = explore(graph, Extensions.of(out).named(), shape, value, initial, undoes)
                     .size();
             return graph.isExcessive() && !out.sorts() ? -1 : nodes;
         } catch (NotEncodableException e) {
-            Tracker tracker = Tracker.of(out);
-            if (out.sorts() || (tracker != null && tracker.undoes())) {
+            if (out.sorts() || undoes) {
                 throw e;
             }
             return -1;
@@ -150,19 +151,21 @@ public final class Graphs {
     /** Returns the digest of a value. That of a graph covers each node, and its neighbours without their links. */
     public static long digest(Shape<Object> shape, Object value) {
         try {
-            return shape.fold(value, 0);
+            // A value that is too deep for an argument is hashed as a graph, in all versions.
+            return shape.fold(value, Digests.VALUE_ROOT);
         } catch (NotEncodableException e) {
-            if (isTree(trial(new Expansion(Expansion.Mode.WHOLE), null, null), shape, value, null)) {
+            if (isTree(trial(new Expansion(Expansion.Mode.WHOLE), null, null, false), shape, value, null)) {
                 throw e;
             }
-            long ofNodes = explore(new Expansion(Expansion.Mode.WHOLE), null, shape, value, null)
+            long ofNodes = explore(new Expansion(Expansion.Mode.WHOLE), null, shape, value, null, true)
                     .digest();
             return Digests.then(ofNodes, shape.fold(value, SHALLOW));
         }
     }
 
-    private static Packer trial(Expansion tracker, @Nullable NamedShape named, @Nullable GraphWriter writer) {
-        Packer out = Packer.exploring(tracker);
+    private static Packer trial(
+            Expansion tracker, @Nullable NamedShape named, @Nullable GraphWriter writer, boolean deep) {
+        Packer out = Packer.exploring(tracker, deep);
         out.extend(new Extensions(named, writer, null, null));
         return out;
     }
@@ -173,7 +176,7 @@ public final class Graphs {
             return true;
         } catch (NotEncodableException e) {
             // The real run reports any other failure.
-            return !e.reason().equals(Packer.tooDeep().reason());
+            return !e.isTooDeep();
         }
     }
 
@@ -182,9 +185,10 @@ public final class Graphs {
             @Nullable NamedShape named,
             Shape<Object> shape,
             Object value,
-            @Nullable Object initial) {
+            @Nullable Object initial,
+            boolean deep) {
         GraphWriter writer = new GraphWriter();
-        Packer out = trial(tracker, named, writer);
+        Packer out = trial(tracker, named, writer, deep);
         Tracker.write(out, shape, value, initial);
         writer.writeLinks(out);
         return writer;

@@ -4,6 +4,7 @@ import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.Format;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
@@ -107,8 +108,17 @@ public final class JsonLikeShape implements Shape<Object> {
         return (Shape<Object>) shape;
     }
 
-    private Shape<Object> shapeOf(Object value) {
+    /** Returns the shape of a value. In a state, a map may also have the key null, as a missing parameter gives. */
+    @SuppressWarnings("unchecked") // the value is a map
+    private Shape<Object> shapeOf(Object value, boolean ofState) {
         Shape<Object> shape = find(value);
+        if (shape == null
+                && ofState
+                && value instanceof Map<?, ?> map
+                && map.keySet().stream().allMatch(key -> key == null || key instanceof String)
+                && !OlderReaders.limitValues()) {
+            return (Shape<Object>) (Shape<?>) maps;
+        }
         if (shape == null) {
             throw new NotEncodableException(
                     "",
@@ -140,7 +150,8 @@ public final class JsonLikeShape implements Shape<Object> {
         } else if (hasForms && (value instanceof Map || value instanceof List)) {
             out.raw(TAGS[value instanceof Map ? MAP : LIST]);
         }
-        shapeOf(value).write(out, value);
+        shapeOf(value, out.writesState() || out.sortOrders() == OrderPolicy.KEEP)
+                .write(out, value);
     }
 
     @Override
@@ -181,7 +192,7 @@ public final class JsonLikeShape implements Shape<Object> {
     @Override
     public long digest(Object value, int depth) {
         long kind = value instanceof Map ? MAP : value instanceof List ? LIST : Digests.of(plainClass(value));
-        return Digests.then(kind, shapeOf(value).digest(value, depth));
+        return Digests.then(kind, shapeOf(value, true).digest(value, depth));
     }
 
     private static String plainClass(Object value) {

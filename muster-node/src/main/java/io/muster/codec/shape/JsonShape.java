@@ -2,6 +2,7 @@ package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Digests;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.OrderPolicy;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.RejectedValueException;
@@ -39,9 +40,13 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
 
     /** Returns the JSON tree of a value. */
     public @Nullable Object tree(Object value) {
+        return tree(value, true);
+    }
+
+    private @Nullable Object tree(Object value, boolean ofState) {
         try {
             String json = binding.write(value, type);
-            Object tree = JsonText.parseKeepingDoubles(json);
+            Object tree = ofState ? JsonText.parseState(json) : JsonText.parseKeepingDoubles(json);
             return EXPONENT.matcher(json).find() ? withIntegers(tree, JsonPosition.of(members, type)) : tree;
         } catch (Exception e) {
             throw refusal("cannot be written as JSON", e, "");
@@ -96,7 +101,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
 
     @Override
     public void write(Packer out, Object value) {
-        Object tree = tree(value);
+        Object tree = tree(value, !out.sorts() && !OlderReaders.limitValues());
         if (out.usesFormerJson()) {
             // An unknown type makes canonical() sort all members, and each array named like a set field.
             Object reparsed = JsonText.parse(JsonText.write(tree), LinkedHashMap::new);
@@ -160,7 +165,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
 
     @Override
     public long digest(Object value, int depth) {
-        return Digests.of(JsonText.write(canonical(tree(value), true)));
+        return Digests.of(JsonText.writeForComparison(canonical(tree(value), true)));
     }
 
     private @Nullable Object canonical(@Nullable Object tree, boolean forDigest) {
@@ -193,7 +198,7 @@ public record JsonShape(Type type, JsonBinding binding, JsonMembers members) imp
             JsonPosition inner = position.element();
             list.forEach(element -> elements.add(canonical(element, inner, false, forDigest)));
             if (setName && (forDigest || position.mayBeSet())) {
-                elements.sort(Comparator.comparing(JsonText::write));
+                elements.sort(Comparator.comparing(JsonText::writeForComparison));
             }
             return elements;
         }

@@ -35,19 +35,20 @@ public record MapShape(
 
     private void write(Packer out, Map<Object, Object> value, @Nullable Object initial) {
         CollectionForms.begin(out, value, initial, declared, kind);
+        Class<?> type = value.getClass();
         int count = value.size();
         out.map(count);
         if (Tracker.canWait(out, count) && key.isPlain() && inner.isPlain()) {
             Map<Object, Object> held = freeze(value);
-            out.later(SharedValues.ofField(out, this, value, rest -> write(rest, held, count)));
+            out.later(SharedValues.ofField(out, this, value, rest -> write(rest, held, count, type)));
         } else if (count >= Packer.DEFERRED_MIN && out.exact() && Graphs.isDeferred(this, value)) {
-            SharedValues.ofField(out, this, value, to -> write(to, value, count))
+            SharedValues.ofField(out, this, value, to -> write(to, value, count, type))
                     .accept(out);
         } else if (count > 0) {
             if (out.readsBack()) {
                 ReadBack.keys(out, key, value, value.keySet());
             }
-            write(out, inOrderOfGraph(out, shadowedFirst(out, value)), count);
+            write(out, inOrderOfGraph(out, shadowedFirst(out, value)), count, type);
         }
         out.end();
     }
@@ -104,34 +105,34 @@ public record MapShape(
     /** Writes a map without its class. */
     public void writeEntries(Packer out, Map<Object, Object> value) {
         out.map(value.size());
-        SharedValues.writing(out, this, false, to -> write(to, value, value.size()));
+        SharedValues.writing(out, this, false, to -> write(to, value, value.size(), value.getClass()));
         out.end();
     }
 
-    private void write(Packer out, Map<Object, Object> value, int count) {
+    private void write(Packer out, Map<Object, Object> value, int count, Class<?> type) {
         int written = 0;
         ElementPrefetcher elements =
                 new ElementPrefetcher(2L * count, out.sorts() && Containers.hasNoOrder(value) ? count : 0);
         for (Map.Entry<Object, Object> entry : value.entrySet()) {
             elements.add(entry.getKey());
             if (elements.add(entry.getValue())) {
-                written += write(out, elements);
+                written += write(out, elements, type);
             }
         }
-        written += write(out, elements);
+        written += write(out, elements, type);
         if (written != count) {
             throw new NotEncodableException("", "a map that changes while it is encoded", "Pass a copy");
         }
         elements.sort(out);
     }
 
-    private int write(Packer out, ElementPrefetcher elements) {
+    private int write(Packer out, ElementPrefetcher elements, Class<?> type) {
         int count = elements.fetch(out);
         for (int i = 0; i < count; i += 2) {
             Object entryKey = elements.at(i);
             Object entryValue = elements.at(i + 1);
             if ((!kind.nullKeys() && entryKey == null) || (!kind.nullValues() && entryValue == null)) {
-                throw Containers.nullInside();
+                Containers.checkNull(out, type);
             }
             elements.begin(out);
             Tracker.write(out, key, entryKey, null);

@@ -118,6 +118,11 @@ public final class NamedShape implements Shape<Object> {
         return Digests.then(Digests.of(variant.name), variant.shape.digest(value, Digests.below(depth)));
     }
 
+    /** Returns the shape of a value's own class. */
+    Shape<Object> shapeOf(Object value) {
+        return variant(SumShape.classOf(value)).shape;
+    }
+
     private Variant variant(Class<?> actual) {
         return byClass.computeIfAbsent(actual, key -> {
             Class<?> type = encodedAs(key);

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * Encodes {@code Properties} as {@code [extension 7, int buckets, entries, defaults]}. Keys and values are those of
  * {@link JsonLikeShape}. The number of buckets restores the order of iteration; it is 0 where entries are sorted.
  */
-final class PropertiesShape implements Shape<Properties> {
+public final class PropertiesShape implements Shape<Properties> {
     static final PropertiesShape INSTANCE = new PropertiesShape();
 
     private static final byte[] TAG = {(byte) 0x94, (byte) 0xc7, 0, 7};

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *  boolean                                  true, false
  *  byte short int long char                 integer, shortest form
  *  float, double                            float 32, float 64, raw bits
- *  String, ZoneId                           str
+ *  String, ZoneId                           str; see also {@link io.muster.codec.msgpack.MarkedText}
  *  byte[], BitSet, BigInteger, UUID         bin
  *  BigDecimal                               [bin unscaled, int scale]
  *  Instant, Duration                        [seconds, nanos]
@@ -42,7 +42,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> type of the values
  */
-public interface Shape<T> {
+public sealed interface Shape<T>
+        permits ArrayShape,
+                AtomicShape,
+                CollectionShape,
+                EnumShape,
+                GraphShape,
+                JsonLikeShape,
+                JsonShape,
+                MapShape,
+                NamedShape,
+                ObjectShape,
+                OptionalShape,
+                PropertiesShape,
+                RecordShape,
+                Scalar,
+                SumShape,
+                ValueCodecShape {
 
     /** Encodes a value that is not null. */
     void write(Packer out, T value);

@@ -62,14 +62,21 @@ public final class ShapeWalk {
             case ArrayShape array -> List.of(array.inner());
             case CollectionShape collection -> List.of(collection.inner());
             case MapShape map -> List.of(map.key(), map.inner());
-            default -> {
-                Members members = members(shape);
-                yield members == null
-                        ? List.of()
-                        : IntStream.range(0, members.count())
-                                .mapToObj(i -> members.member(i).shape())
-                                .toList();
-            }
+            case RecordShape record -> parts(record.members());
+            case ObjectShape object -> parts(object.members());
+            case Scalar<?> scalar -> List.of();
+            case EnumShape<?> constants -> List.of();
+            case JsonLikeShape any -> List.of();
+            case PropertiesShape properties -> List.of();
+            case JsonShape json -> List.of();
+            case ValueCodecShape foreign -> List.of();
+            case GraphShape graph -> List.of();
         };
+    }
+
+    private static Collection<Shape<Object>> parts(Members members) {
+        return IntStream.range(0, members.count())
+                .mapToObj(i -> members.member(i).shape())
+                .toList();
     }
 }

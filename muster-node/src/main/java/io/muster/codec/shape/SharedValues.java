@@ -49,23 +49,23 @@ public final class SharedValues {
      * Writes the immutable elements of a state field, and shares their parts if a tree would be too large or too deep.
      * It needs no header, so the thread that encodes the elements can decide that.
      *
-     * @param undoes see {@link Tracker#undoes}; a tree that is too deep must then fail, as in released versions
+     * @param undoes see {@link Tracker#undoes}; the depth must then not depend on what is shared
      */
     public static void writing(Packer out, Shape<?> container, boolean undoes, Consumer<Packer> content) {
         Object outer = out.extensions();
         Expansion tree = new Expansion(Expansion.Mode.WHOLE);
-        if (ShapeWalk.isRecursive(container) && ((!fits(tree, content) && !undoes) || tree.isExcessive())) {
+        if (ShapeWalk.isRecursive(container) && ((!fits(tree, content, false) && !undoes) || tree.isExcessive())) {
             Expansion repeats = new Expansion(Expansion.Mode.SHARED);
             // The real run reports a failure.
-            var unused = fits(repeats, content);
+            var unused = fits(repeats, content, true);
             out.extend(new Extensions(null, null, null, new SharedValues(repeats::isRepeated)));
         }
         content.accept(out);
         out.extend(outer);
     }
 
-    private static boolean fits(Expansion tracker, Consumer<Packer> content) {
-        Packer trial = Packer.exploring(tracker);
+    private static boolean fits(Expansion tracker, Consumer<Packer> content, boolean deep) {
+        Packer trial = Packer.exploring(tracker, deep);
         trial.array(0);
         try {
             content.accept(trial);

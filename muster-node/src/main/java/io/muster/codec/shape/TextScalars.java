@@ -1,7 +1,7 @@
 package io.muster.codec.shape;
 
 import io.muster.codec.msgpack.Digests;
-import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.type.Locales;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Currency;
@@ -19,7 +19,9 @@ final class TextScalars {
     static final Map<Class<?>, Shape<?>> TABLE = Map.of(
             URI.class, text(URI::toString, URI::create),
             Currency.class, text(Currency::getCurrencyCode, Currency::getInstance),
-            Locale.class, text(TextScalars::tag, Locale::forLanguageTag),
+            Locale.class,
+                    Scalar.<Locale>of(
+                            Locales::write, in -> Locales.parse(in.string()), v -> Digests.of(Locales.text(v))),
             Date.class, date());
 
     private TextScalars() {}
@@ -27,15 +29,6 @@ final class TextScalars {
     private static <T> Scalar<T> text(Function<T, String> to, Function<String, T> from) {
         return Scalar.of(
                 (out, v) -> out.string(to.apply(v)), in -> from.apply(in.string()), v -> Digests.of(to.apply(v)));
-    }
-
-    private static String tag(Locale locale) {
-        String tag = locale.toLanguageTag();
-        if (!Locale.forLanguageTag(tag).equals(locale)) {
-            throw new NotEncodableException(
-                    "", "a Locale that no language tag expresses", "Create it with Locale.forLanguageTag");
-        }
-        return tag;
     }
 
     /**

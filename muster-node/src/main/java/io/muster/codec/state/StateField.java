@@ -175,7 +175,7 @@ public final class StateField {
     }
 
     private long digestOf(@Nullable Object value) {
-        return Digests.then(idDigest, codec.digest(value));
+        return Digests.then(idDigest, codec.digestOfState(value));
     }
 
     /** Returns whether the type has mutable parts, which a {@link Copier} takes. */

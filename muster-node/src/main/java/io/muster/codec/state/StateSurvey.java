@@ -2,6 +2,7 @@ package io.muster.codec.state;
 
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.shape.ContainerForms;
 import io.muster.codec.shape.GraphShape;
@@ -10,7 +11,6 @@ import io.muster.codec.shape.JsonShape;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Tracker;
 import io.muster.codec.shape.ValueCodecShape;
-import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Wrappers;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -239,8 +239,8 @@ final class StateSurvey implements LiveState.Survey {
                     throw withStateAdvice(e);
                 }
                 // Only a snapshot learns whether references keep a large field within the depth.
-                boolean unsure = e.reason().equals(Packer.tooDeep().reason())
-                        && Graphs.isDeferred(field.codec().shape(), state.value(index));
+                boolean unsure =
+                        e.isTooDeep() && Graphs.isDeferred(field.codec().shape(), state.value(index));
                 if (purpose == Purpose.INSPECTION && !unsure && !(e.getCause() instanceof Enough)) {
                     StateFindings.addFailure(withStateAdvice(e));
                 }
@@ -249,7 +249,8 @@ final class StateSurvey implements LiveState.Survey {
         }
 
         private NotEncodableException withStateAdvice(NotEncodableException e) {
-            return e.reason().equals(Packer.tooDeep().reason())
+            // Beside an older member, the limit may be that of the member, which the advice then says.
+            return e.isTooDeep() && !OlderReaders.limitValues()
                     ? new NotEncodableException(
                             field.id(),
                             e.reason() + ", through " + firstSteps(e.path()),

@@ -4,17 +4,11 @@ import io.muster.codec.msgpack.Packer;
 import io.muster.codec.shape.ArrayShape;
 import io.muster.codec.shape.AtomicShape;
 import io.muster.codec.shape.CollectionShape;
-import io.muster.codec.shape.GraphShape;
-import io.muster.codec.shape.JsonLikeShape;
 import io.muster.codec.shape.JsonShape;
 import io.muster.codec.shape.MapShape;
 import io.muster.codec.shape.Members;
-import io.muster.codec.shape.ObjectShape;
-import io.muster.codec.shape.OptionalShape;
-import io.muster.codec.shape.RecordShape;
 import io.muster.codec.shape.Shape;
-import io.muster.codec.shape.SumShape;
-import io.muster.codec.shape.ValueCodecShape;
+import io.muster.codec.shape.ValueWalk;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -26,13 +20,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a live value is small, at a cost that does not depend on its size. The answer does not depend on the
- * order of iteration, so it is the same on all replicas.
+ * order of iteration, so it is the same on all replicas. Digests depend on it, so it must also stay the same in all versions.
  */
-public final class ValueCount {
+public final class ValueCount extends ValueWalk<Boolean, RuntimeException> {
     /**
      * The maximum size of a small value. Each element, member and key counts as 1, as does each 32 characters or bytes.
      */
@@ -41,11 +36,12 @@ public final class ValueCount {
     private static final int BYTES_PER_VALUE = 32;
 
     private long left = SMALL;
+    private int depth = -1;
 
     private ValueCount() {}
 
     static boolean isSmall(Shape<?> shape, @Nullable Object value) {
-        return new ValueCount().fits(shape, value, 0);
+        return new ValueCount().value(shape, value);
     }
 
     /** Returns the number of elements of a map, collection or array, or -1 for any other value. */
@@ -63,8 +59,7 @@ public final class ValueCount {
      */
     static int knownSize(Shape<?> shape, @Nullable Object value) {
         return switch (value) {
-            case ConcurrentLinkedQueue<?> queue -> -1;
-            case ConcurrentLinkedDeque<?> deque -> -1;
+            case Collection<?> queue when hasSlowSize(queue) -> -1;
             case AtomicLongArray array -> array.length();
             case AtomicIntegerArray array -> array.length();
             case AtomicReferenceArray<?> array -> array.length();
@@ -72,42 +67,70 @@ public final class ValueCount {
         };
     }
 
+    static boolean hasSlowSize(Collection<?> values) {
+        return values instanceof ConcurrentLinkedQueue || values instanceof ConcurrentLinkedDeque;
+    }
+
     private boolean take(long values) {
         left -= values;
         return left >= 0;
     }
 
-    private boolean fits(Shape<?> shape, @Nullable Object value, int depth) {
-        if (!take(1) || depth > Packer.DEPTH_MAX || knownSize(shape, value) > left) {
-            return false;
-        }
-        if (value == null) {
-            return true;
-        }
-        int below = depth + 1;
-        return switch (shape) {
-            case RecordShape record -> members(record.members(), value, below);
-            case ObjectShape object -> members(object.members(), value, below);
-            case SumShape sum -> {
-                Shape<?> variant = sum.variants().get(SumShape.classOf(value));
-                yield variant == null || fits(variant, value, below);
-            }
-            case OptionalShape<?> optional -> fits(optional.inner(), optional.content(value), depth);
-            case AtomicShape atomic -> fits(atomic.inner(), atomic.content(value), below);
-            case ArrayShape array -> all(array.inner(), ArrayShape.elementsOf(value), below);
-            case CollectionShape collection -> all(collection.inner(), (Collection<?>) value, below);
-            case MapShape map ->
-                all(map.key(), ((Map<?, ?>) value).keySet(), below)
-                        && all(map.inner(), ((Map<?, ?>) value).values(), below);
-            case JsonLikeShape any
-            when value instanceof Map<?, ?> map -> all(any, map.keySet(), below) && all(any, map.values(), below);
-            case JsonLikeShape any when value instanceof Collection<?> list -> all(any, list, below);
-            // These three never count as small, because only encoding a value would tell its size.
-            case GraphShape graph -> false;
-            case ValueCodecShape foreign -> false;
-            case JsonShape json -> false;
-            default -> take(bytes(value) / BYTES_PER_VALUE);
-        };
+    @Override
+    protected Boolean value(Shape<?> shape, @Nullable Object value) {
+        depth++;
+        boolean fits = fits(shape, value);
+        depth--;
+        return fits;
+    }
+
+    private boolean fits(Shape<?> shape, @Nullable Object value) {
+        return take(1)
+                && depth <= Packer.DEPTH_MAX
+                && knownSize(shape, value) <= left
+                && (value == null || visit(shape, value));
+    }
+
+    @Override
+    protected Boolean scalar(Object value) {
+        return take(bytes(value) / BYTES_PER_VALUE);
+    }
+
+    @Override
+    protected Boolean variant(Class<?> type, @Nullable Shape<?> shape, Object value) {
+        return shape == null || value(shape, value);
+    }
+
+    @Override
+    protected Boolean optional(Shape<?> inner, @Nullable Object content) {
+        return fits(inner, content);
+    }
+
+    @Override
+    protected Boolean atomic(AtomicShape shape, Object value) {
+        return value(shape.inner(), shape.content(value));
+    }
+
+    @Override
+    protected Boolean entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) {
+        return elements(key, map.keySet()) && elements(inner, map.values());
+    }
+
+    /** Counts no entries, as in the released versions. */
+    @Override
+    protected Boolean properties(Map<?, ?> value) {
+        return true;
+    }
+
+    /** Returns false, because only encoding the value would tell its size. */
+    @Override
+    protected Boolean json(JsonShape shape, Object value) {
+        return false;
+    }
+
+    @Override
+    protected Boolean opaque(Supplier<byte[]> bytes) {
+        return false;
     }
 
     static int bytes(Object scalar) {
@@ -121,19 +144,21 @@ public final class ValueCount {
         };
     }
 
-    private boolean all(Shape<?> shape, Iterable<?> values, int depth) {
+    @Override
+    protected Boolean elements(Shape<?> shape, Collection<?> values) {
         for (Object value : values) {
-            if (!fits(shape, value, depth)) {
+            if (!value(shape, value)) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean members(Members members, Object value, int depth) {
+    @Override
+    protected Boolean object(Shape<?> shape, Members members, Object value) {
         for (int i = 0; i < members.count(); i++) {
             Members.Member member = members.member(i);
-            if (!fits(member.shape(), member.getter().get(value), depth)) {
+            if (!value(member.shape(), member.getter().get(value))) {
                 return false;
             }
         }

@@ -2,6 +2,8 @@ package io.muster.codec.type;
 
 import io.muster.LargeMap;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.Packer;
 import java.util.AbstractMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -254,9 +256,16 @@ public final class Containers {
         }
     }
 
-    /** Returns the failure for a null element that the decoded collection would reject. */
-    public static NotEncodableException nullInside() {
-        return new NotEncodableException(
+    /**
+     * Refuses a null in a container whose declared type has no room for it. A state may have one if its container is
+     * restored as the same class, such as a {@code LinkedList} that is declared as a {@code Queue}.
+     */
+    public static void checkNull(Packer out, Class<?> container) {
+        NotEncodableException refusal = new NotEncodableException(
                 "", "null inside a collection that is decoded into one without nulls", "Leave the element out");
+        if (!out.writesState() || !(COLLECTIONS.containsKey(container) || MAPS.containsKey(container))) {
+            throw refusal;
+        }
+        OlderReaders.check(refusal);
     }
 }

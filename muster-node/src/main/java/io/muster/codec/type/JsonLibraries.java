@@ -182,7 +182,7 @@ public final class JsonLibraries {
         Object exact = call(readers.getMethod("with", features), reader, decimals);
         Method read = readers.getMethod("readTree", String.class);
         JsonBinding binding = new Binding((value, type) -> value.toString(), (json, type) -> TypeVariables.erasure(type)
-                .cast(call(read, fitsDoubles(JsonText.parse(json, HashMap::new)) ? reader : exact, json)));
+                .cast(call(read, fitsDoubles(JsonText.parseState(json)) ? reader : exact, json)));
         made.put(node, binding);
         return binding;
     }

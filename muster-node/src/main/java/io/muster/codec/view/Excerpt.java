@@ -3,13 +3,12 @@ package io.muster.codec.view;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.Packer;
-import io.muster.codec.shape.GraphShape;
 import io.muster.codec.shape.JsonLikeShape;
 import io.muster.codec.shape.JsonShape;
 import io.muster.codec.shape.Members;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Subclasses;
-import io.muster.codec.shape.ValueCodecShape;
+import io.muster.codec.shape.ValueWalk;
 import io.muster.codec.state.ObjectState;
 import io.muster.codec.state.StateField;
 import io.muster.codec.type.Masks;
@@ -21,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,10 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     private static final int TEXT_MAX = 1000;
     private static final int DEPTH_MAX = 12;
     private static final int VALUE_COST = 8;
-    private static final String OMITTED = "...";
+    static final String OMITTED = "...";
+
+    /** The depth at which a view that shortens nothing else ends. */
+    static final int UNCUT_DEPTH = Packer.STATE_DEPTH_MAX + Packer.DEPTH_MAX;
 
     /** The text in place of a value whose members are unknown, and may be sensitive. */
     public static final String OPAQUE = "(not shown)";
@@ -43,6 +46,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     private final int limit;
     private final int textMax;
     private final int depthMax;
+    private final Cycles cycles = new Cycles();
     private long budget;
     private int depth;
 
@@ -58,9 +62,9 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
         this.budget = budget;
     }
 
-    /** Returns an excerpt whose limits are so high that it truncates no value that can be saved. */
+    /** Returns an excerpt whose limits are so high that it truncates only a cycle or a long chain of objects. */
     static Excerpt uncut() {
-        return new Excerpt(Integer.MAX_VALUE, Integer.MAX_VALUE, 2 * Packer.DEPTH_MAX, Integer.MAX_VALUE);
+        return new Excerpt(Integer.MAX_VALUE, Integer.MAX_VALUE, UNCUT_DEPTH, Integer.MAX_VALUE);
     }
 
     /** Returns a tree of maps, lists and scalars as JSON. */
@@ -102,8 +106,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
 
     /** Converts a value to a JSON tree for display, truncating it if it is large. */
     @Override
-    @Nullable
-    Object value(Shape<?> shape, @Nullable Object value) {
+    protected @Nullable Object value(Shape<?> shape, @Nullable Object value) {
         budget -= VALUE_COST;
         if (value == null) {
             return null;
@@ -118,30 +121,23 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     }
 
     @Override
-    @Nullable
-    Object leaf(Shape<?> shape, Object value) {
-        return switch (shape) {
-            case JsonShape json -> value(JsonLikeShape.INSTANCE, new JsonView(Masks.NONE).tree(json, value, false));
-            case JsonLikeShape any -> untyped(value);
-            // Hide these two kinds of value: their members are unknown, and some may be sensitive.
-            case GraphShape graph -> OPAQUE;
-            case ValueCodecShape foreign -> OPAQUE;
-            default -> scalar(value);
-        };
+    protected @Nullable Object json(JsonShape shape, Object value) {
+        return value(JsonLikeShape.INSTANCE, new JsonView(Masks.NONE).value(shape, value));
     }
 
-    private Object untyped(Object value) {
-        return switch (value) {
-            case Map<?, ?> map -> entries(JsonLikeShape.INSTANCE, JsonLikeShape.INSTANCE, map);
-            case Collection<?> list -> elements(JsonLikeShape.INSTANCE, list);
-            case String text -> scalar(text);
-            case Number number -> scalar(number);
-            case Boolean flag -> flag;
-            default -> OPAQUE;
-        };
+    /** Hides the value, because some of its unknown members may be sensitive. */
+    @Override
+    protected Object opaque(Supplier<byte[]> bytes) {
+        return OPAQUE;
     }
 
-    private Object scalar(Object value) {
+    @Override
+    protected @Nullable Object untyped(Object value) {
+        return JsonView.isUntyped(value) ? super.untyped(value) : OPAQUE;
+    }
+
+    @Override
+    protected Object scalar(Object value) {
         // Show only the length of a byte array, because the services keep encoded application values in them.
         Object shown = value instanceof byte[] bytes ? "(" + bytes.length + " bytes)" : JsonScalars.show(value);
         String text = shown.toString();
@@ -150,7 +146,11 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     }
 
     @Override
-    Object object(Shape<?> shape, Object value) {
+    protected Object object(Shape<?> shape, Members declared, Object value) {
+        // A small depth ends a cycle soon enough.
+        if (depthMax == UNCUT_DEPTH && !cycles.enter(shape, value)) {
+            return Cycles.REPEATED;
+        }
         Members members = Subclasses.shownMembers(shape, value);
         Map<String, @Nullable Object> shown = new LinkedHashMap<>();
         for (int i = 0; i < members.count(); i++) {
@@ -162,17 +162,18 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
                             ? Masks.HIDDEN
                             : value(member.shape(), member.getter().get(value)));
         }
+        cycles.leave(value);
         return shown;
     }
 
     @Override
-    Object variant(Class<?> type, Shape<?> shape, Object value) {
+    protected Object variant(Class<?> type, @Nullable Shape<?> shape, Object value) {
         budget -= type.getSimpleName().length() + VALUE_COST;
-        return JsonView.tagged(type, visit(shape, value));
+        return JsonView.tagged(type, visit(shape == null ? JsonLikeShape.INSTANCE : shape, value));
     }
 
     @Override
-    Object elements(Shape<?> inner, Collection<?> all) {
+    protected Object elements(Shape<?> inner, Collection<?> all) {
         Iterator<?> values = all.iterator();
         int size = all.size();
         List<@Nullable Object> shown = new ArrayList<>();
@@ -186,7 +187,7 @@ public final class Excerpt extends ValueWalk<@Nullable Object, RuntimeException>
     }
 
     @Override
-    Object entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) {
+    protected Object entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) {
         List<List<@Nullable Object>> pairs = new ArrayList<>();
         for (Map.Entry<?, ?> entry : map.entrySet()) {
             if (pairs.size() == limit || budget <= 0) {

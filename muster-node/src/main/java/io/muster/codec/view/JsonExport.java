@@ -117,7 +117,7 @@ public final class JsonExport {
         }
 
         @Override
-        Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
+        protected Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
             if (!canWait(values.size(), inner)) {
                 return super.elements(inner, values);
             }

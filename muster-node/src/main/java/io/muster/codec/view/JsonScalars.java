@@ -1,5 +1,6 @@
 package io.muster.codec.view;
 
+import io.muster.codec.type.Locales;
 import io.muster.json.JsonText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -18,6 +19,7 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Currency;
@@ -59,17 +61,21 @@ final class JsonScalars {
                 "Base64 text",
                 text -> BitSet.valueOf(Base64.getDecoder().decode(text)));
         like(UUID.class, "123e4567-e89b-12d3-a456-426614174000", UUID::fromString);
-        like(Instant.class, "2030-01-31T12:00:00Z", text -> OffsetDateTime.parse(text)
-                .toInstant());
+        like(Instant.class, "2030-01-31T12:00:00Z", JsonScalars::instant);
         like(
                 Date.class,
                 "2030-01-31T12:00:00Z",
                 text -> Date.from(OffsetDateTime.parse(text).toInstant()));
         like(URI.class, "https://example.org/a", URI::create);
         like(Currency.class, "EUR", text -> Currency.getInstance(text.toUpperCase(Locale.ROOT)));
-        like(Locale.class, "en-US", text -> new Locale.Builder()
-                .setLanguageTag(text.replace('_', '-'))
-                .build());
+        like(
+                Locale.class,
+                "en-US",
+                text -> Locales.hasParts(text)
+                        ? Locales.parse(text)
+                        : new Locale.Builder()
+                                .setLanguageTag(text.replace('_', '-'))
+                                .build());
         like(Duration.class, "PT1H30M", Duration::parse);
         like(Period.class, "P1M2D", Period::parse);
         like(LocalDate.class, "2030-01-31", LocalDate::parse);
@@ -79,7 +85,7 @@ final class JsonScalars {
         like(OffsetTime.class, "12:00:00+01:00", OffsetTime::parse);
         like(ZonedDateTime.class, "2030-01-31T12:00:00+01:00[Europe/Paris]", ZonedDateTime::parse);
         like(Year.class, "2030", text -> Year.of(Integer.parseInt(text)));
-        like(YearMonth.class, "2030-01", YearMonth::parse);
+        like(YearMonth.class, "2030-01", text -> YearMonth.parse(text.matches("\\d{5,}-.*") ? "+" + text : text));
         like(MonthDay.class, "--01-31", MonthDay::parse);
         like(ZoneId.class, "Europe/Paris", ZoneId::of);
         like(ZoneOffset.class, "+01:00", ZoneOffset::of);
@@ -110,6 +116,15 @@ final class JsonScalars {
         return number;
     }
 
+    /** The first parser accepts a time without seconds, and the second the years that only an instant has. */
+    private static Object instant(String text) {
+        try {
+            return OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException e) {
+            return Instant.parse(text);
+        }
+    }
+
     private static Object bool(String text) {
         if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
             throw new IllegalArgumentException("not a boolean");
@@ -136,7 +151,7 @@ final class JsonScalars {
             case Boolean flag -> flag;
             case Enum<?> constant -> constant.name();
             case Date date -> Instant.ofEpochMilli(date.getTime()).toString();
-            case Locale locale -> locale.toLanguageTag();
+            case Locale locale -> Locales.text(locale);
             case byte[] bytes -> Base64.getEncoder().encodeToString(bytes);
             case BitSet bits -> Base64.getEncoder().encodeToString(bits.toByteArray());
             default -> value.toString();

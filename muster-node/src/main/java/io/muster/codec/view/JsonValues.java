@@ -45,7 +45,7 @@ public final class JsonValues {
      * @throws MalformedValueException if the bytes are not a value of the type
      */
     public static String toJson(TypeCodec<?> codec, byte[] encoded, Set<String> sensitive) {
-        return JsonText.write(new JsonView(new Masks(sensitive)).tree(codec.shape(), codec.decode(encoded), false));
+        return JsonText.write(new JsonView(new Masks(sensitive)).value(codec.shape(), codec.decode(encoded)));
     }
 
     /**
@@ -56,7 +56,15 @@ public final class JsonValues {
      */
     public static String toJson(ArgumentsCodec codec, byte[] encoded, Set<String> sensitive) {
         Masks masks = new Masks(sensitive);
-        return JsonText.write(tree(codec, encoded, new JsonView(masks), masks));
+        @Nullable Object[] values = codec.decode(encoded);
+        List<Shape<Object>> shapes = codec.shapes();
+        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
+        for (int i = 0; i < values.length; i++) {
+            tree.put(
+                    codec.name(i),
+                    codec.isSensitive(i, masks) ? Masks.HIDDEN : new JsonView(masks).value(shapes.get(i), values[i]));
+        }
+        return JsonText.write(tree);
     }
 
     /**
@@ -78,30 +86,13 @@ public final class JsonValues {
         }
     }
 
-    /**
-     * Returns the sensitive strings of at least four characters in an encoded value, longest first, for redacting
-     * messages. The list is empty if the bytes cannot be decoded.
-     */
+    /** Returns the texts for {@link Secrets} in an encoded value; see {@link SensitiveValues}. */
     public static List<String> secrets(TypeCodec<?> codec, byte[] encoded) {
-        return codec.sensitiveFields().isEmpty()
-                ? List.of()
-                : JsonView.secretsOf(view -> view.tree(codec.shape(), codec.decode(encoded), false));
+        return SensitiveValues.inEncoded(codec, encoded);
     }
 
-    /** Returns the sensitive strings in encoded arguments, like {@link #secrets(TypeCodec, byte[])}. */
+    /** Returns the texts for {@link Secrets} in encoded arguments. */
     public static List<String> secrets(ArgumentsCodec codec, byte[] encoded) {
-        return codec.sensitiveFields().isEmpty()
-                ? List.of()
-                : JsonView.secretsOf(view -> tree(codec, encoded, view, Masks.NONE));
-    }
-
-    private static Object tree(ArgumentsCodec codec, byte[] encoded, JsonView view, Masks masks) {
-        @Nullable Object[] values = codec.decode(encoded);
-        List<Shape<Object>> shapes = codec.shapes();
-        Map<String, @Nullable Object> tree = new LinkedHashMap<>();
-        for (int i = 0; i < values.length; i++) {
-            tree.put(codec.name(i), view.tree(shapes.get(i), values[i], codec.isSensitive(i, masks)));
-        }
-        return tree;
+        return SensitiveValues.inEncoded(codec, encoded);
     }
 }

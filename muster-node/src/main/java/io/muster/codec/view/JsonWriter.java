@@ -1,7 +1,7 @@
 package io.muster.codec.view;
 
 import io.muster.codec.msgpack.Packer;
-import io.muster.codec.shape.GraphShape;
+import io.muster.codec.shape.JsonLikeShape;
 import io.muster.codec.shape.JsonShape;
 import io.muster.codec.shape.Members;
 import io.muster.codec.shape.ObjectShape;
@@ -9,7 +9,7 @@ import io.muster.codec.shape.RecordShape;
 import io.muster.codec.shape.Scalar;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.Subclasses;
-import io.muster.codec.shape.ValueCodecShape;
+import io.muster.codec.shape.ValueWalk;
 import io.muster.codec.type.Masks;
 import io.muster.json.Json;
 import io.muster.json.JsonText;
@@ -20,7 +20,9 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * collection have a line each. Used by one thread.
  */
 class JsonWriter extends ValueWalk<Writer, IOException> {
-    private static final String REPEATED = "(repeated)";
-
     // Shared objects are written for each reference until the repeated values exceed this number, plus a multiple of
     // the other values. Only objects with LARGE values or more count.
     private static final int REPEATS_MIN = 1 << 20;
@@ -41,13 +41,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     private long repeatsLeft = REPEATS_MIN;
     private long values;
     private int repeating;
-    /** The mutable objects that enclose the current value. */
-    private final Set<Object> enclosing = Collections.newSetFromMap(new IdentityHashMap<>());
-    /**
-     * The objects written since a cycle was found in the current line, or null. Each is written only once, because
-     * following every path could take forever.
-     */
-    private @Nullable Set<Object> written;
+    private final Cycles cycles = new Cycles();
 
     private int depth;
     private final boolean unmasked;
@@ -79,17 +73,18 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     }
 
     @Override
-    Writer value(Shape<?> shape, @Nullable Object value) throws IOException {
+    protected Writer value(Shape<?> shape, @Nullable Object value) throws IOException {
         if (value == null) {
             return out.append("null");
         }
-        if (depth > 2 * Packer.DEPTH_MAX) {
-            throw Packer.tooDeep();
+        if (depth > Excerpt.UNCUT_DEPTH) {
+            // Objects that refer to each other may form a chain of any length.
+            return placeholder(Excerpt.OMITTED);
         }
         boolean again = !(shape instanceof Scalar) && !large.isEmpty() && large.contains(value);
         if (again && (repeatsLeft < 0 || depth > Packer.DEPTH_MAX)) {
             values += LARGE;
-            return placeholder(REPEATED);
+            return placeholder(Cycles.REPEATED);
         }
         long before = values++;
         repeating += again ? 1 : 0;
@@ -109,20 +104,26 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     }
 
     @Override
-    Writer leaf(Shape<?> shape, Object value) throws IOException {
-        return switch (shape) {
-            case Scalar<?> scalar -> tree(JsonScalars.show(value));
-            case ValueCodecShape foreign ->
-                unmasked ? tree(UntypedJson.text(foreign.codec().encode(value))) : placeholder(Excerpt.OPAQUE);
-            case GraphShape graph ->
-                unmasked ? tree(UntypedJson.text(graph.codec().encode(value))) : placeholder(Excerpt.OPAQUE);
-            case JsonShape json when unmasked -> tree(json.tree(value));
-            default -> {
-                partial |= shape instanceof JsonShape json
-                        && !json.sensitiveMembers().isEmpty();
-                yield tree(Excerpt.uncut().value(shape, value));
-            }
-        };
+    protected Writer scalar(Object value) throws IOException {
+        return tree(JsonScalars.show(value));
+    }
+
+    @Override
+    protected Writer opaque(Supplier<byte[]> bytes) throws IOException {
+        return unmasked ? tree(UntypedJson.text(bytes.get())) : placeholder(Excerpt.OPAQUE);
+    }
+
+    @Override
+    protected Writer json(JsonShape shape, Object value) throws IOException {
+        partial |= !unmasked && !shape.sensitiveMembers().isEmpty();
+        return tree(unmasked ? shape.tree(value) : Excerpt.uncut().value(shape, value));
+    }
+
+    @Override
+    protected Writer untyped(Object value) throws IOException {
+        return value instanceof Properties all
+                ? properties(all)
+                : tree(Excerpt.uncut().value(JsonLikeShape.INSTANCE, value));
     }
 
     final Writer tree(@Nullable Object tree) throws IOException {
@@ -130,26 +131,25 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     }
 
     @Override
-    Writer variant(Class<?> type, Shape<?> shape, Object value) throws IOException {
+    protected Writer variant(Class<?> type, @Nullable Shape<?> shape, Object value) throws IOException {
         if (shape instanceof RecordShape || shape instanceof ObjectShape) {
             return members(type.getSimpleName(), shape, value);
         }
         StringWriter body = new StringWriter();
         JsonWriter inner = new JsonWriter(body, depth + 1, unmasked);
-        inner.visit(shape, value);
+        inner.visit(shape == null ? JsonLikeShape.INSTANCE : shape, value);
         partial |= inner.partial;
         return tree(JsonView.tagged(type, Json.parseExactly(body.toString())));
     }
 
     @Override
-    Writer object(Shape<?> shape, Object value) throws IOException {
+    protected Writer object(Shape<?> shape, Members declared, Object value) throws IOException {
         return members(null, shape, value);
     }
 
     private Writer members(@Nullable String type, Shape<?> shape, Object value) throws IOException {
-        boolean mutable = Subclasses.extensible(shape) != null && !shape.isPlain();
-        if (mutable && !enter(value)) {
-            return placeholder(REPEATED);
+        if (!cycles.enter(shape, value)) {
+            return placeholder(Cycles.REPEATED);
         }
         Members members = Subclasses.shownMembers(shape, value);
         out.write('{');
@@ -167,18 +167,8 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
                 nested(member.shape(), member.getter().get(value));
             }
         }
-        if (mutable) {
-            enclosing.remove(value);
-        }
+        cycles.leave(value);
         return out.append('}');
-    }
-
-    private boolean enter(Object value) {
-        if (enclosing.contains(value)) {
-            written = written == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : written;
-            return false;
-        }
-        return (written == null || written.add(value)) && enclosing.add(value);
     }
 
     final void name(String name) throws IOException {
@@ -187,7 +177,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     }
 
     @Override
-    Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
+    protected Writer elements(Shape<?> inner, Collection<?> values) throws IOException {
         out.write('[');
         boolean first = true;
         for (Object element : values) {
@@ -199,7 +189,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     }
 
     @Override
-    final Writer entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) throws IOException {
+    protected final Writer entries(Shape<?> key, Shape<?> inner, Map<?, ?> map) throws IOException {
         return pairs(key, inner, map, hasNames(key, map));
     }
 
@@ -235,7 +225,7 @@ class JsonWriter extends ValueWalk<Writer, IOException> {
     final void separate(boolean first) throws IOException {
         out.write(first ? "" : ",");
         if (depth == 0) {
-            written = null;
+            cycles.forget();
             newLine();
         }
     }

@@ -14,6 +14,12 @@ import java.util.function.Predicate;
  * may have been shortened to one line, or may quote only the beginning or some lines of a value.
  */
 public final class Secrets {
+    /** In a list of secrets, stands for those that a search has failed to find. Every text is then left out. */
+    public static final String UNKNOWN = "\0unknown secrets\0";
+
+    /** What remains of a text that cannot be masked. */
+    public static final String LEFT_OUT = "(text left out, because it may quote a sensitive value)";
+
     /** The length below which a secret is not masked, because shorter strings match too often by chance. */
     private static final int LENGTH_MIN = 4;
 
@@ -55,7 +61,8 @@ public final class Secrets {
         seen.add(failure);
         Predicate<Throwable> isNew = other -> seen.size() <= RELATED_MAX && !seen.contains(other);
         try {
-            Throwable copy = new MaskedFailure(masked(failure.toString(), secrets));
+            String name = secrets.contains(UNKNOWN) ? failure.getClass().getName() + ": " : "";
+            Throwable copy = new MaskedFailure(name + masked(failure.toString(), secrets));
             copy.setStackTrace(failure.getStackTrace());
             Throwable cause = failure.getCause();
             if (cause != null && isNew.test(cause)) {
@@ -74,8 +81,11 @@ public final class Secrets {
 
     /** Returns a text with {@code ***} in place of each quotation of a secret. */
     public static String masked(String text, List<String> secrets) {
-        if (secrets.isEmpty()) {
+        if (secrets.isEmpty() || text.isEmpty()) {
             return text;
+        }
+        if (secrets.contains(UNKNOWN)) {
+            return LEFT_OUT;
         }
         String line = oneLine(text);
         // All places are found before any is replaced, because one secret may contain another.

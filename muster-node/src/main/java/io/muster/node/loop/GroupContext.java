@@ -80,6 +80,7 @@ public record GroupContext(
                                         term,
                                         members,
                                         () -> state.state().allowsWork(),
+                                        () -> state.state().allowsAllValues(),
                                         () -> state.term() >= term.getAsLong()));
     }
 
@@ -105,7 +106,7 @@ public record GroupContext(
                 && node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_TIME_SET_BACK) == null;
     }
 
-    private boolean isService() {
+    boolean isService() {
         return name.startsWith("muster-");
     }
 

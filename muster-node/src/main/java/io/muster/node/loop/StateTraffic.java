@@ -1,10 +1,13 @@
 package io.muster.node.loop;
 
+import io.muster.apply.ReplicatedState;
+import io.muster.codec.msgpack.OlderReaders.Oldest;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.LoopEvent;
 import io.muster.node.divergence.DivergenceDetector;
 import io.muster.node.divergence.PeerMessage;
 import io.muster.node.membership.LeaderPlacement;
+import io.muster.node.peer.PeerRegistry;
 import io.muster.node.snapshots.SnapshotTask;
 import io.muster.node.standing.ReplicaStanding;
 import io.muster.node.state.ApplyTask;
@@ -44,13 +47,7 @@ final class StateTraffic {
         this.group = group;
         this.outlets = outlets;
         this.status = status;
-        group.state().findOlderReadersWith(members -> group.node()
-                .peerAdmission()
-                .peerRegistry()
-                .hasMemberBelow(
-                        HandshakeInfo.LEVEL_SHARED_VALUES,
-                        Membership.decode(members),
-                        group.state().state().allowsWork()));
+        group.state().findOldestReaderWith(members -> oldestReader(group, Membership.decode(members)));
         ApplicationBuild build = group.state().detector() != null
                 ? ApplicationBuild.of(group.state().handler())
                 : null;
@@ -178,5 +175,20 @@ final class StateTraffic {
                         group.state().none()
                                 ? new SnapshotTask.Head(group.id(), fetch.mark())
                                 : SnapshotTask.Offered.of(fetch, group.id(), group.node()));
+    }
+
+    private static Oldest oldestReader(GroupContext group, Membership members) {
+        PeerRegistry peers = group.node().peerAdmission().peerRegistry();
+        ReplicatedState state = group.state().state();
+        if (group.isService()) {
+            // Its state has no shared objects, and only the strings that its leader has admitted.
+            return Oldest.CURRENT;
+        }
+        if (peers.hasMemberBelow(HandshakeInfo.LEVEL_SHARED_VALUES, members, state.allowsWork())) {
+            return Oldest.WITHOUT_SHARED_VALUES;
+        }
+        return peers.hasMemberBelow(HandshakeInfo.LEVEL_ALL_VALUES, members, state.allowsAllValues())
+                ? Oldest.WITHOUT_ALL_VALUES
+                : Oldest.CURRENT;
     }
 }

@@ -121,7 +121,7 @@ public final class PeerAdmission implements HandshakePolicy {
                 isProbeReply ? Set.of() : peerRegistry.commands(),
                 !isProbeReply,
                 isProbeReply ? 0 : clockGuard.reported(),
-                HandshakeInfo.LEVEL_WORK,
+                HandshakeInfo.LEVEL_ALL_VALUES,
                 isProbeReply ? 0 : peerRegistry.heap().ownUnit(),
                 own.traits());
     }

@@ -1,7 +1,7 @@
 package io.muster.node.release;
 
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.state.Precopy;
-import io.muster.codec.type.OlderReaders;
 import io.muster.codes.NodeCodes;
 import io.muster.node.env.NodeLogger;
 import io.muster.node.standing.ReplicaStanding;
@@ -136,7 +136,7 @@ final class Donor {
         group.host().system().start("muster-precopy", () -> {
             try {
                 ChunkBuffer out = new ChunkBuffer(group.tasks().chunkBytes());
-                (group.state().hasOlderReaders() ? OlderReaders.writing(precopy) : precopy).write(out);
+                OlderReaders.writing(group.state().oldestReader(), precopy).write(out);
                 chunks.complete(out.finish());
             } catch (IOException | RuntimeException | OutOfMemoryError e) {
                 chunks.completeExceptionally(e);

@@ -8,7 +8,8 @@ import io.muster.apply.Applied;
 import io.muster.apply.IdempotencyKeys;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.WriteFailedException;
-import io.muster.codec.type.OlderReaders;
+import io.muster.codec.msgpack.OlderReaders;
+import io.muster.codec.msgpack.OlderReaders.Oldest;
 import io.muster.node.call.LockedSection;
 import io.muster.node.divergence.ComparedState;
 import io.muster.node.divergence.DivergenceContext;
@@ -33,7 +34,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     private volatile long duplicates;
     private volatile int sessions;
     private volatile boolean awaited;
-    private volatile Predicate<Payload> olderReaders = any -> false;
+    private volatile Function<Payload, Oldest> oldestReader = any -> Oldest.CURRENT;
 
     private volatile boolean appliedBulk;
     // The last computed digest, cached so that repeated status requests at the same index are cheap.
@@ -375,21 +376,21 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     @SuppressWarnings("try") // it acts through the current thread
     @Nullable
     StateWriter freeze() {
-        boolean older = hasOlderReaders();
-        try (OlderReaders unused = new OlderReaders(older)) {
+        Oldest oldest = oldestReader();
+        try (OlderReaders unused = new OlderReaders(oldest)) {
             StateWriter frozen = GuardedWriter.capture(state::freeze, notices.environment());
-            return frozen == null || !older ? frozen : OlderReaders.writing(frozen);
+            return frozen == null ? null : OlderReaders.writing(oldest, frozen);
         }
     }
 
-    /** Sets the thread-safe test of whether an encoded membership includes {@link OlderReaders}. */
-    public void findOlderReadersWith(Predicate<Payload> test) {
-        olderReaders = test;
+    /** Sets the thread-safe function that finds the oldest reader of a snapshot in an encoded membership. */
+    public void findOldestReaderWith(Function<Payload, Oldest> finder) {
+        oldestReader = finder;
     }
 
-    /** Returns whether the members include {@link OlderReaders}. Any thread may call this. */
-    public boolean hasOlderReaders() {
-        return members.size() > 0 && olderReaders.test(members);
+    /** Returns what the oldest member lacks to read a snapshot. Any thread may call this. */
+    public Oldest oldestReader() {
+        return members.size() > 0 ? oldestReader.apply(members) : Oldest.CURRENT;
     }
 
     /** Writes the state to a snapshot on the thread that runs commands. Commands wait, but reads can run. */
@@ -402,7 +403,7 @@ public sealed class GroupStateMachine implements ComparedState permits WitnessSt
     @SuppressWarnings("try") // it acts through the current thread
     void saveBase(OutputStream out, long cut) throws IOException {
         LockedSection section = LockedSection.enter();
-        try (OlderReaders unused = new OlderReaders(hasOlderReaders())) {
+        try (OlderReaders unused = new OlderReaders(oldestReader())) {
             new GuardedWriter(to -> state.saveBase(to, cut), notices.environment()).write(out);
         } finally {
             Thread.interrupted();

@@ -89,4 +89,9 @@ public final class BulkCompatibility {
     private @Nullable HandshakeInfo handshake(long peer) {
         return node.peerAdmission().peerRegistry().of(peer);
     }
+
+    /** Returns the group's newest configuration. */
+    Membership members() {
+        return members.get();
+    }
 }

@@ -11,6 +11,7 @@ import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
 import io.muster.apply.WorkSource;
 import io.muster.codec.ArgumentsCodec;
+import io.muster.codec.msgpack.MarkedText;
 import io.muster.duty.ConfinedTo;
 import io.muster.node.call.RefusalCode;
 import io.muster.node.call.RepeatedWrites;
@@ -93,6 +94,10 @@ public final class CommandCompatibility {
         if (secrets != null && secrets.awaitsUpgrade() && ArgumentsCodec.mayHaveCycle(envelope.toArray())) {
             return lacksGraphs(id);
         }
+        MusterException ofText = refusalOfText(id, envelope);
+        if (ofText != null) {
+            return ofText;
+        }
         MusterException ofBulk = Envelope.isBulk(envelope) ? bulk.refusal(id) : null;
         PeerRegistry all = node.peerAdmission().peerRegistry();
         if (ofBulk != null || gate.hasActiveRelease()) {
@@ -125,6 +130,19 @@ public final class CommandCompatibility {
         }
         return secrets.caughtUp().getAsBoolean()
                 ? lacks(older, WORK, id)
+                : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
+    }
+
+    /** Returns the exception that refuses a write with a string that some member may reject, or null. */
+    private @Nullable MusterException refusalOfText(@Nullable CommandId id, Payload envelope) {
+        String older = secrets == null
+                ? SecretRenewal.memberBelow(node, bulk.members(), HandshakeInfo.LEVEL_ALL_VALUES, false)
+                : secrets.memberWithoutAllValues();
+        if (older == null || !MarkedText.mayBeIn(envelope.toArray()) || (keys != null && keys.isStored(envelope))) {
+            return null;
+        }
+        return secrets == null || secrets.caughtUp().getAsBoolean()
+                ? lacksText(older, id)
                 : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
     }
 
@@ -208,6 +226,9 @@ public final class CommandCompatibility {
                 && ArgumentsCodec.mayHaveCycle(envelope.toArray())) {
             return lacksGraphs(id);
         }
+        if (shown != null && shown.level() < HandshakeInfo.LEVEL_ALL_VALUES && MarkedText.mayBeIn(envelope.toArray())) {
+            return lacksText(String.valueOf(node.nameOf(leader)), id);
+        }
         if (shown != null && shown.level() < HandshakeInfo.LEVEL_WORK && startsWork(envelope)) {
             return lacks(String.valueOf(node.nameOf(leader)), WORK, id);
         }
@@ -234,6 +255,14 @@ public final class CommandCompatibility {
         return new CommandRejectedException(
                 CommandRejectedException.Reason.NOT_ENCODABLE,
                 "an argument has a cycle, which an older version of Muster cannot read: upgrade and start all members",
+                id);
+    }
+
+    private static MusterException lacksText(String member, @Nullable CommandId id) {
+        return new CommandRejectedException(
+                CommandRejectedException.Reason.NOT_ENCODABLE,
+                "a value has a string with a lone surrogate or a Locale without a language tag, which member '" + member
+                        + "' may be too old to read: upgrade and start all members",
                 id);
     }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param secretTerm returns the term in which the group got its secret, or 0
  * @param members returns the group's newest configuration
  * @param allowsWork returns whether the group's secret has the mark of {@link Envelope#allowingWork}
+ * @param allowsAllValues returns whether it has that of {@link Envelope#allowingAllValues}
  * @param caughtUp returns whether this leader has applied the entries of earlier terms
  */
 @ConfinedTo("loop")
@@ -30,6 +31,7 @@ public record SecretRenewal(
         LongSupplier term,
         Supplier<Membership> members,
         BooleanSupplier allowsWork,
+        BooleanSupplier allowsAllValues,
         BooleanSupplier caughtUp) {
     /** Creates the renewal of a group whose secret, if it has one, is marked. */
     public SecretRenewal(
@@ -38,25 +40,35 @@ public record SecretRenewal(
             LongSupplier secretTerm,
             LongSupplier term,
             Supplier<Membership> members) {
-        this(node, environment, secretTerm, term, members, () -> secretTerm.getAsLong() != 0, () -> true);
+        this(
+                node,
+                environment,
+                secretTerm,
+                term,
+                members,
+                () -> secretTerm.getAsLong() != 0,
+                () -> secretTerm.getAsLong() != 0,
+                () -> true);
     }
 
     /** Returns the COMMAND envelope to propose. */
     byte[] addTo(byte[] envelope) {
         long since = secretTerm.getAsLong();
-        boolean marks = memberWithoutWork() == null;
-        // An entry that this leader has not applied yet may have the mark, which a new secret must not remove.
+        boolean marksValues = memberWithoutAllValues() == null;
+        boolean marks = marksValues || memberWithoutWork() == null;
+        boolean lacksMark = marksValues ? !allowsAllValues.getAsBoolean() : marks && !allowsWork.getAsBoolean();
+        // An entry that this leader has not applied yet may have a mark, which a new secret must not remove.
         boolean due = since == 0
                 ? !awaitsUpgrade()
-                : (since != term.getAsLong() || (marks && !allowsWork.getAsBoolean()))
-                        && (marks || caughtUp.getAsBoolean());
+                : (since != term.getAsLong() || lacksMark)
+                        && (marksValues || caughtUp.getAsBoolean() || (marks && lacksMark));
         if (!due
                 || envelope.length + Envelope.SECRET_BYTES
                         > node.config().limits().commandSize() + Envelope.OVERHEAD_MAX) {
             return envelope;
         }
         byte[] renewed = Envelope.withSecret(envelope, environment.random());
-        return marks ? Envelope.allowingWork(renewed) : renewed;
+        return marksValues ? Envelope.allowingAllValues(renewed) : marks ? Envelope.allowingWork(renewed) : renewed;
     }
 
     /** Returns a member whose writes may be unable to start work, or null. The mark vouches for an absent member. */
@@ -65,18 +77,28 @@ public record SecretRenewal(
         return memberBelow(HandshakeInfo.LEVEL_WORK, allowsWork.getAsBoolean());
     }
 
+    /** Like {@link #memberWithoutWork}, for a member that may refuse some values. */
+    @Nullable
+    String memberWithoutAllValues() {
+        return memberBelow(HandshakeInfo.LEVEL_ALL_VALUES, allowsAllValues.getAsBoolean());
+    }
+
     /** Returns whether the group's entries must still be readable for a version without secrets. */
     boolean awaitsUpgrade() {
         return secretTerm.getAsLong() == 0 && memberBelow(HandshakeInfo.LEVEL_SECRETS, false) != null;
+    }
+
+    private @Nullable String memberBelow(int level, boolean trustsAbsent) {
+        return memberBelow(node, members.get(), level, trustsAbsent);
     }
 
     /**
      * Returns a member that may be below a level, or null. A member that has never started does not count, because
      * a new cluster takes writes as soon as a majority runs.
      */
-    private @Nullable String memberBelow(int level, boolean trustsAbsent) {
+    static @Nullable String memberBelow(NodePorts node, Membership members, int level, boolean trustsAbsent) {
         PeerRegistry peers = node.peerAdmission().peerRegistry();
-        for (Membership.Member member : members.get().members()) {
+        for (Membership.Member member : members.members()) {
             if (member.key() == node.self()) {
                 continue;
             }

@@ -230,10 +230,11 @@ class PackerUnpackerTest {
     }
 
     @Test
-    void encodingAStringFailsIfItHasALoneSurrogateAtAnyPosition() {
+    void aStringKeepsALoneSurrogateAtAnyPosition() {
         for (String text : new String[] {"\ud800", "a\ud800b", "\udc00", "\udc00\ud800", "ok\ud83d"}) {
-            NotEncodableException e = assertThrows(NotEncodableException.class, () -> new Packer().string(text));
-            assertTrue(e.reason().contains("lone surrogate"), e.reason());
+            byte[] bytes = Packer.pack(out -> out.string(text));
+            assertEquals(text, new Unpacker(bytes).string());
+            assertTrue(MarkedText.mayBeIn(bytes));
         }
     }
 }

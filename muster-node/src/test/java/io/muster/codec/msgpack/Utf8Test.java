@@ -16,7 +16,8 @@ class Utf8Test {
                     String text = form.replace("#", odd);
                     assertEquals(text, new Unpacker(Packer.pack(out -> out.string(text))).string());
                 }
-                assertThrows(NotEncodableException.class, () -> new Packer().string(form.replace('#', '\ud83d')));
+                String cut = form.replace('#', '\ud83d');
+                assertEquals(cut, new Unpacker(Packer.pack(out -> out.string(cut))).string());
                 byte[] damaged = Packer.pack(out -> out.string(form));
                 damaged[2 + at] = (byte) 0xff;
                 assertThrows(MalformedValueException.class, () -> new Unpacker(damaged).string());

@@ -10,10 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.LargeMap;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -129,7 +131,9 @@ class FrozenTest {
         shop.change(1);
         shop.names.put(5L, "\ud800");
         Frozen frozen = Objects.requireNonNull(Frozen.of(live::write));
-        NotEncodableException late = assertThrows(NotEncodableException.class, () -> written(frozen));
+        NotEncodableException late = assertThrows(
+                NotEncodableException.class, () -> OlderReaders.writing(OlderReaders.Oldest.WITHOUT_ALL_VALUES, frozen)
+                        .write(OutputStream.nullOutputStream()));
         assertEquals("Shop.names", late.path());
         assertTrue(String.valueOf(late.getMessage()).contains("lone surrogate"), late::toString);
     }
@@ -140,7 +144,7 @@ class FrozenTest {
         LiveState live = state(shop);
         shop.change(1);
         Chain chain = null;
-        for (int i = 0; i < Packer.DEPTH_MAX; i++) {
+        for (int i = 0; i < Packer.STATE_DEPTH_MAX; i++) {
             chain = new Chain(i, chain);
         }
         shop.items.put("deep", new Item("deep", 1, chain));

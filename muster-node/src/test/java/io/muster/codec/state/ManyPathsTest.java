@@ -10,11 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.codec.Codecs;
 import io.muster.codec.TypeCodec;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.codec.shape.Graphs;
 import io.muster.codec.state.SameBuildTest.Holder;
-import io.muster.codec.type.OlderReaders;
 import io.muster.codec.view.JsonExport;
 import io.muster.codec.view.StateObject;
 import io.muster.testing.scale.ScaledTimeout;
@@ -181,7 +181,7 @@ class ManyPathsTest {
         deferred.addAll(few);
         for (List<Pair> pairs : List.of(few, deferred)) {
             assertTrue(sharesRecords(pairs));
-            try (OlderReaders unused = new OlderReaders(true)) {
+            try (OlderReaders unused = new OlderReaders(OlderReaders.Oldest.WITHOUT_SHARED_VALUES)) {
                 assertFalse(sharesRecords(pairs));
                 assertTrue(sharesRecords(ladder(60, next)));
             }

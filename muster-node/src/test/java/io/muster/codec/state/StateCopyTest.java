@@ -14,8 +14,8 @@ import io.muster.codec.Codecs;
 import io.muster.codec.CopyBudget;
 import io.muster.codec.StateFindings;
 import io.muster.codec.msgpack.NotEncodableException;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.codec.msgpack.Unpacker;
-import io.muster.codec.type.OlderReaders;
 import io.muster.codec.type.Wrappers;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -174,7 +174,8 @@ class StateCopyTest {
         for (boolean older : List.of(false, true)) {
             byte[] expected;
             Frozen copy;
-            try (OlderReaders unused = new OlderReaders(older)) {
+            try (OlderReaders unused =
+                    new OlderReaders(older ? OlderReaders.Oldest.WITHOUT_SHARED_VALUES : OlderReaders.Oldest.CURRENT)) {
                 expected = bytes(freeze(states));
                 copy = copy(states);
             }

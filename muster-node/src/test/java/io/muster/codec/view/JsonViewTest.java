@@ -98,7 +98,7 @@ class JsonViewTest {
         for (int size = 0; size < bytes.length; size++) {
             byte[] cut = Arrays.copyOf(bytes, size);
             assertEquals("\"(" + size + " unreadable bytes)\"", UntypedJson.of(cut, Set.of()));
-            assertEquals(List.of(), JsonValues.secrets(orders, cut));
+            assertEquals(Secrets.LEFT_OUT, Secrets.masked(NUMBER, JsonValues.secrets(orders, cut)));
             assertThrows(MalformedValueException.class, () -> JsonValues.toJson(orders, cut, Set.of()));
         }
     }

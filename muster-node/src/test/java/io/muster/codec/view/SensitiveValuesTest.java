@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.muster.Sensitive;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SensitiveValuesTest {
@@ -32,6 +34,34 @@ class SensitiveValuesTest {
         event.add(new Object[] {new Login("bert", List.of(12345)), new Account("carl", "7391"), null});
 
         assertEquals(Set.of("hunter2", "12345", "7391"), Set.copyOf(SensitiveValues.in(event)));
+    }
+
+    @Test
+    void theTextIsLeftOutIfASearchCannotFinish() {
+        List<Object> unreadable = new AbstractList<>() {
+            @Override
+            public Object get(int index) {
+                throw new IllegalStateException("not loaded");
+            }
+
+            @Override
+            public int size() {
+                return 1;
+            }
+        };
+        List<Login> many = Stream.generate(() -> new Login("anna", "hunter2"))
+                .limit(200_001)
+                .toList();
+        Exception failure = new IllegalStateException("wrong hunter3", new ArithmeticException("hunter3"));
+        for (Object event : List.of(new Login("anna", unreadable), many)) {
+            Throwable masked = Secrets.masked(failure, SensitiveValues.in(event));
+            assertEquals("java.lang.IllegalStateException: " + Secrets.LEFT_OUT, masked.toString());
+            assertEquals(
+                    "java.lang.ArithmeticException: " + Secrets.LEFT_OUT,
+                    masked.getCause().toString());
+            assertEquals(List.of(failure.getStackTrace()), List.of(masked.getStackTrace()));
+        }
+        assertSame(failure, Secrets.masked(failure, SensitiveValues.in(unreadable)));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ApplyContext;
-import io.muster.codec.type.OlderReaders;
+import io.muster.codec.msgpack.OlderReaders;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
@@ -49,9 +49,11 @@ class OlderReadersTest {
     @Test
     void eachStepOfASnapshotKnowsOfAnOlderMember() throws IOException {
         PlainPorts node = new PlainPorts(true);
-        state.findOlderReadersWith(members -> node.peerAdmission()
-                .peerRegistry()
-                .hasMemberBelow(HandshakeInfo.LEVEL_SHARED_VALUES, Membership.decode(members), true));
+        state.findOldestReaderWith(members -> node.peerAdmission()
+                        .peerRegistry()
+                        .hasMemberBelow(HandshakeInfo.LEVEL_SHARED_VALUES, Membership.decode(members), true)
+                ? OlderReaders.Oldest.WITHOUT_SHARED_VALUES
+                : OlderReaders.Oldest.CURRENT);
         state.apply(
                 List.of(new Entry(
                         1, 1, EntryKind.CONFIG, Membership.ofVoters(1, 2).encode())),

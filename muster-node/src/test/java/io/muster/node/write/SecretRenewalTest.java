@@ -1,5 +1,6 @@
 package io.muster.node.write;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,12 +13,14 @@ import io.muster.CommandRejectedException;
 import io.muster.apply.Envelope;
 import io.muster.apply.WorkSource;
 import io.muster.codec.Codecs;
+import io.muster.codec.msgpack.Packer;
 import io.muster.node.env.NodeEnvironment;
 import io.muster.node.fixture.PlainPorts;
 import io.muster.node.peer.MemberInfo;
 import io.muster.raft.Membership;
 import io.muster.raft.Payload;
 import io.muster.spi.CommandHandler;
+import io.muster.wire.HandshakeInfo;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +63,7 @@ class SecretRenewalTest {
         Membership members = Membership.of(List.of(new Membership.Member(
                 2, Membership.Standing.VOTER, false, new MemberInfo("n2", "", 9, false, false).encode())));
         SecretRenewal lagging = new SecretRenewal(
-                node, NodeEnvironment.REAL, () -> 2, () -> 3, () -> members, () -> false, () -> false);
+                node, NodeEnvironment.REAL, () -> 2, () -> 3, () -> members, () -> false, () -> false, () -> false);
         assertEquals(40, lagging.addTo(new byte[40]).length);
         assertEquals("n2", lagging.memberWithoutWork());
         assertNull(new SecretRenewal(node, NodeEnvironment.REAL, () -> 2, () -> 3, () -> members).memberWithoutWork());
@@ -91,6 +94,46 @@ class SecretRenewalTest {
         assertTrue(check.refusal(id, starting).getMessage().contains("a write that starts a job"));
         assertTrue(check.refusalToForward(2, id, starting).getMessage().contains("a write that starts a job"));
         assertNull(check.refusal(id, Payload.wrap(Envelope.command(id, 0, null, new byte[] {2}))));
+    }
+
+    @Test
+    void theSecretIsMarkedForAllValuesOnceTheLastMemberIsUpgraded() {
+        SecretRenewal renewal = new SecretRenewal(
+                node,
+                NodeEnvironment.REAL,
+                () -> 3,
+                () -> 3,
+                () -> Membership.ofVoters(1, 2),
+                () -> true,
+                () -> false,
+                () -> true);
+        node.meetsAtLevel(2, HandshakeInfo.LEVEL_WORK);
+        assertEquals(40, renewal.addTo(new byte[40]).length);
+        node.meetsAtLevel(2, HandshakeInfo.LEVEL_ALL_VALUES);
+        byte[] marked = renewal.addTo(new byte[40]);
+        assertEquals(40 + Envelope.SECRET_BYTES, marked.length);
+        assertArrayEquals(Envelope.allowingAllValues(marked.clone()), marked);
+    }
+
+    @Test
+    void aLoneSurrogateReachesNoOlderMemberOfAnyGroup() {
+        Membership members = Membership.ofVoters(1, 2);
+        CommandId id = new CommandId(1, 1);
+        Payload cut = Payload.wrap(Envelope.command(id, 0, null, Packer.pack(out -> out.string("\ud83d"))));
+        Payload whole = Payload.wrap(Envelope.command(id, 0, null, Packer.pack(out -> out.string("\ud83d\ude00"))));
+        SecretRenewal ofBeans = new SecretRenewal(node, NodeEnvironment.REAL, () -> 3, () -> 3, () -> members);
+        for (SecretRenewal renewal : new SecretRenewal[] {ofBeans, null}) {
+            CommandCompatibility check = new CommandCompatibility(
+                            node, (command, context) -> command, new BulkCompatibility(node, () -> members, () -> true))
+                    .renewing(renewal);
+            node.meetsAtLevel(2, HandshakeInfo.LEVEL_WORK);
+            assertInstanceOf(CommandRejectedException.class, check.refusal(id, cut));
+            assertInstanceOf(CommandRejectedException.class, check.refusalToForward(2, id, cut));
+            assertNull(check.refusal(id, whole));
+            node.meetsAtLevel(2, HandshakeInfo.LEVEL_ALL_VALUES);
+            assertNull(check.refusal(id, cut));
+            assertNull(check.refusalToForward(2, id, cut));
+        }
     }
 
     static final class Ring {
