@@ -3,10 +3,16 @@ package io.muster.codec.msgpack;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.json.JsonText;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class Utf8Test {
+    @Test
+    void jsonEscapesWhatUtf8CannotExpress() {
+        assertEquals("\"\\ude00\ud83d\ude00\\ud83d\"", JsonText.write("\ude00\ud83d\ude00\ud83d"));
+    }
+
     @Test
     void anUnusualCharacterIsFoundAtEveryPlaceOfAWord() {
         for (int length = 40; length < 66; length++) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,11 @@ class SensitiveValuesTest {
         event.add(new Object[] {new Login("bert", List.of(12345)), new Account("carl", "7391"), null});
 
         assertEquals(Set.of("hunter2", "12345", "7391"), Set.copyOf(SensitiveValues.in(event)));
+    }
+
+    @Test
+    void findsAValueInAnAtomicReference() {
+        assertEquals(List.of("hunter2"), SensitiveValues.in(new AtomicReference<>(new Login("anna", "hunter2"))));
     }
 
     @Test
