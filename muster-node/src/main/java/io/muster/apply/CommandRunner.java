@@ -179,6 +179,7 @@ final class CommandRunner {
             secrets.addAll(SensitiveValues.inState(view.stateObjects()));
         } catch (RuntimeException | Error undecodable) {
             // Decoding may be what has failed, and a second failure must not replace the first.
+            secrets.add(Secrets.UNKNOWN);
         }
         return Secrets.masked(thrown, secrets);
     }

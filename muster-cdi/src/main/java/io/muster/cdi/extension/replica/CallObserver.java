@@ -224,7 +224,7 @@ public final class CallObserver {
         Map<String, Long> digests = new TreeMap<>();
         fields(bean).forEach((field, value) -> {
             try {
-                digests.merge(field.id(), field.codec().digest(value), Long::sum);
+                digests.merge(field.id(), field.codec().digestOfState(value), Long::sum);
             } catch (RuntimeException reportedAfterItsWrite) {
                 digests.putIfAbsent(field.id(), 0L);
             }
