@@ -91,8 +91,8 @@ public final class WriteQueue {
         return applying.isFull(storing.commitNanos()) || storing.isFull(now);
     }
 
-    /** Lets a write proceed, wait or fail. */
-    public void add(QueuedWrite write, long now) {
+    /** Lets a write proceed, wait or fail, and returns whether it waits. */
+    public boolean add(QueuedWrite write, long now) {
         Waiting next = new Waiting(write, now);
         long finish = now + (applying.openEntries() + waiting.size() + 1) * pace.nanos();
         if (isUrgent(write.envelope())) {
@@ -108,7 +108,9 @@ public final class WriteQueue {
         } else {
             waiting.add(next);
             forwardedBytes += write.forwardedBytes();
+            return true;
         }
+        return false;
     }
 
     private boolean hasNoRoomForForwarded() {

@@ -29,6 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,8 @@ public final class WriteRouter {
     private boolean woken;
     private final List<WriteCall> outstanding = new ArrayList<>();
     private final TreeMap<Long, WriteCall> waiting = new TreeMap<>();
+    // The orders of the calls that wait in the leader's queue.
+    private final TreeSet<Long> queued = new TreeSet<>();
     private final Map<Long, WriteCall> remote = new HashMap<>();
     // When each forwarded call that opens one of this node's sessions was sent, by its token.
     private final TreeMap<Long, Long> openingsSent = new TreeMap<>();
@@ -151,22 +154,24 @@ public final class WriteRouter {
     }
 
     private void enqueue(WriteCall call, long now) {
-        queue.add(
-                new QueuedWrite(
-                        call.id,
-                        Payload.wrap(call.envelope),
-                        call.deadline,
-                        at -> proceed(call, at),
-                        (refusal, at) -> refused(call, refusal, at)),
-                now);
+        QueuedWrite write = new QueuedWrite(
+                call.id, Payload.wrap(call.envelope), call.deadline, at -> proceed(call, at), (refusal, at) -> {
+                    queued.remove(call.order);
+                    refused(call, refusal, at);
+                });
+        if (queue.add(write, now)) {
+            queued.add(call.order);
+        }
     }
 
     /** Proposes a write whose turn has come, unless it must now follow an earlier one or go to another leader. */
     private void proceed(WriteCall call, long now) {
+        // A retry joins the queue behind its successors. Only an urgent write, which never waits there, may pass it.
+        boolean overtakes = queued.remove(call.order) && queued.lower(call.order) != null;
         if (call.settled()) {
             return;
         }
-        if (leading && (waiting.isEmpty() || waiting.firstKey() > call.order)) {
+        if (leading && !overtakes && (waiting.isEmpty() || waiting.firstKey() > call.order)) {
             propose(call, now);
         } else {
             hold(call, now);

@@ -43,6 +43,8 @@ class WriteRouterTest {
     private static final long DEADLINE = 10_000_000_000L;
 
     private PlainPorts node = new PlainPorts(true);
+    private WriteQueue queue;
+    private int uncommitted;
 
     private WriteRouter forwarder(long seed) {
         SessionOpener sessions = new SessionOpener(
@@ -51,12 +53,11 @@ class WriteRouterTest {
                 (kind, envelope) -> Envelope.stamp(envelope, System.currentTimeMillis()), input -> {});
         MembershipCoordinator coordinator = new MembershipCoordinator(
                 0, node, input -> {}, () -> Assertions.fail("nobody leads here"), proposals::batched, seed);
+        queue = new WriteQueue(node, new GroupStateMachine("g", new Numbered()), () -> uncommitted);
         WriteRouter calls = new WriteRouter(
                 0,
                 node,
-                new WriteRouter.LocalLog(
-                        new WriteQueue(node, new GroupStateMachine("g", new Numbered()), proposals::waiting),
-                        proposals),
+                new WriteRouter.LocalLog(queue, proposals),
                 sessions,
                 coordinator.placement(),
                 new CommandCompatibility(
@@ -98,6 +99,28 @@ class WriteRouterTest {
         restarted.reply(new Call.Reply(0, sentToken(), Call.Reply.APPLIED, 10, Payload.EMPTY), 2);
         assertTrue(call.settled());
         assertEquals(10, call.future.join().index());
+    }
+
+    @Test
+    void aRetriedWriteIsProposedBeforeItsSuccessorInTheQueue() {
+        WriteRouter calls = forwarder(1);
+        calls.leaderIs(1, true, 0);
+        WriteCall first = call(1);
+        WriteCall second = call(2);
+        calls.arrive(first, 1);
+        assertTrue(first.underway);
+        uncommitted = 1000;
+        calls.arrive(second, 2);
+        calls.lost(first, 3);
+        calls.retryUnblocked(3);
+        assertFalse(first.underway || second.underway, "both wait for the log");
+
+        uncommitted = 0;
+        queue.release(4);
+        assertTrue(first.underway);
+        assertFalse(second.underway, "its turn came first, so it must be sent again");
+        calls.retryUnblocked(5);
+        assertTrue(second.underway);
     }
 
     /** Waits for the failure, because another thread completes a future that had no waiter. */
