@@ -26,6 +26,7 @@ class InterruptedRunsTest {
     /** What a run does when its node stops. */
     enum Reaction {
         RETURNS,
+        IS_WOKEN,
         THROWS,
         IS_INTERRUPTED,
         IGNORES_THE_INTERRUPT
@@ -47,6 +48,12 @@ class InterruptedRunsTest {
 
     private void bill(Services node, ScheduledRun run, Reaction reaction) throws InterruptedException {
         attempts.add(node.node().id());
+        if (reaction == Reaction.IS_WOKEN) {
+            long began = node.node().host().nanoTime();
+            run.sleep(Duration.ofSeconds(seconds));
+            finished += Duration.ofNanos(node.node().host().nanoTime() - began).toSeconds() >= seconds - 1 ? 1 : 0;
+            return;
+        }
         for (int second = 0; second < seconds; second++) {
             if (reaction == Reaction.RETURNS && run.cancelled()) {
                 return;

@@ -56,6 +56,14 @@ final class RunAttempt extends TaskContext implements ScheduledRun {
         return true;
     }
 
+    @Override
+    public void sleep(Duration time) throws InterruptedException {
+        super.sleep(time);
+        if (tenure.cancelled()) {
+            sawCancellation = true;
+        }
+    }
+
     /** Returns whether the task has learned of the cancellation, and may therefore have left its work unfinished. */
     boolean sawCancellation() {
         return sawCancellation;
