@@ -98,11 +98,27 @@ final class EventOutbox {
         ArrayDeque<Event> queue = backlog.events;
         // Ignores duplicates, which arise when the repair of a diverged replica applies entries again.
         if (queue.isEmpty() || event.position().follows(queue.getLast().position())) {
+            capTimes(queue, event.position().time());
             queue.add(event);
             count(backlog, size(event));
             if (queue.size() == 1) {
                 listeners.forEach(listener -> listener.accept(target));
             }
+        }
+    }
+
+    /**
+     * Lowers the times of earlier events after the log time was set back. A destination that has received them without
+     * their times would otherwise take them for the events of a returning group.
+     */
+    private static void capTimes(ArrayDeque<Event> queue, long time) {
+        if (time == 0 || queue.isEmpty() || queue.getLast().position().time() <= time) {
+            return;
+        }
+        for (int left = queue.size(); left > 0; left--) {
+            Event event = queue.remove();
+            EventPosition position = event.position();
+            queue.add(new Event(position.with(Math.min(position.time(), time), position.reached()), event.value()));
         }
     }
 

@@ -1,0 +1,29 @@
+package io.muster.service.topic.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.muster.service.internal.Bytes;
+import io.muster.service.internal.EventPosition;
+import io.muster.service.internal.WriteScope;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EventOutboxTest {
+    @Test
+    void replayedWorkIsNotNewAfterTheLogTimeWasSetBack() {
+        EventPosition ahead = new EventPosition(0, 5, 0, 0, 9000, 0);
+        EventPosition corrected = new EventPosition(0, 6, 0, 0, 1000, 0);
+        // The first arrived below command level 8, and so without its time.
+        EventPosition stored = corrected.storedAfter(ahead.with(0, 0));
+        EventOutbox outbox = new EventOutbox();
+        EventOutbox.Target target = new EventOutbox.Target("job:mail", "", WriteScope.Kind.START);
+        outbox.add(target, new TopicCommand.Event(ahead, Bytes.of(new byte[1])));
+        outbox.add(target, new TopicCommand.Event(corrected, Bytes.of(new byte[1])));
+
+        List<TopicCommand.Event> replayed = outbox.after(target, EventPosition.START);
+
+        assertEquals(2, replayed.size());
+        replayed.forEach(event -> assertFalse(event.position().isNewTo(stored), event::toString));
+    }
+}
