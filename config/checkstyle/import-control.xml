@@ -342,6 +342,8 @@
     <allow class="io.muster.apply.ForwardingApplyContext"/>
     <allow class="io.muster.apply.WorkSource"/>
     <allow class="io.muster.apply.RefusedIds"/>
+    <allow class="io.muster.apply.WriteLookup"/>
+    <allow class="io.muster.apply.BulkFormat"/>
     <!-- The bean code reaches the services and their bindings only through the interface Addon. -->
     <disallow pkg="io.muster.cdi.service"/>
     <allow pkg="io.muster.cdi"/>

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when an idempotency key was already used for a different command. The outcome is definite: this command was
- * not applied. A retry fails in the same way; use a new key for a new command.
+ * not applied. The first command may have been, so a new key can apply the same request twice.
  */
 public class IdempotencyConflictException extends MusterException {
     private static final long serialVersionUID = 1L;
@@ -24,7 +24,9 @@ public class IdempotencyConflictException extends MusterException {
                 CODE,
                 Outcome.DEFINITE,
                 false,
-                "idempotency key '" + key + "' belongs to another command: use a new key",
+                "idempotency key '" + key + "' belongs to another command, which may have been applied. If this call"
+                        + " repeats that request, keep the key and send the first arguments, or let the key alone"
+                        + " decide with CallOptions.ignoringArguments()",
                 commandId);
     }
 }

@@ -3,6 +3,10 @@ package io.muster.cdi;
 import io.muster.CommandId;
 import io.muster.Consistency;
 import io.muster.WriteOptions;
+import io.muster.cdi.options.DeferredWork;
+import io.muster.cdi.options.KeyClaim;
+import io.muster.cdi.options.OptionScope;
+import io.muster.cdi.options.OptionScope.Options;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,32 +25,20 @@ import org.jspecify.annotations.Nullable;
  * already failed: {@link #retry} repeats the call with the id from its exception.
  *
  * <p>A block with a key or an id covers one write. A second write in the block is rejected before it is sent, unless
- * the first one had no result. The options apply only to calls made by the thread that runs the block.
+ * the first one had no result. An inner block without a key or an id inherits them.
+ *
+ * <p>The options apply to calls made by the thread that runs the block. If the block returns a stage or a {@code Uni}
+ * before any write, the key follows it through its subscription and through reads of replicated beans. Work that goes
+ * on in any other thread fails with {@link IllegalStateException}, because its write would lack the key.
  */
 public final class CallOptions {
-    /** Bound by {@link #call} for its own duration and thread only; the one way from a block to the interceptor. */
-    private static final ThreadLocal<@Nullable Block> CURRENT = new ThreadLocal<>();
-
     /** Longer than anybody waits, and short enough to be counted in nanoseconds. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(366);
 
-    private final @Nullable String key;
-    private final @Nullable CommandId id;
-    private final @Nullable Duration timeout;
-    private final @Nullable Consistency level;
-    private final @Nullable Duration maxStaleness;
+    private final Options values;
 
-    private CallOptions(
-            @Nullable String key,
-            @Nullable CommandId id,
-            @Nullable Duration timeout,
-            @Nullable Consistency level,
-            @Nullable Duration maxStaleness) {
-        this.key = key;
-        this.id = id;
-        this.timeout = timeout;
-        this.level = level;
-        this.maxStaleness = maxStaleness;
+    private CallOptions(Options values) {
+        this.values = values;
     }
 
     /**
@@ -71,7 +63,7 @@ public final class CallOptions {
             throw new IllegalArgumentException(
                     "the idempotency key has " + bytes + " bytes; use 1 to " + WriteOptions.KEY_BYTES_MAX);
         }
-        return new CallOptions(key, null, null, null, null);
+        return new CallOptions(new Options(key, null, null, null, null, false));
     }
 
     /**
@@ -82,7 +74,7 @@ public final class CallOptions {
      * @param id the id from the exception of the failed call, {@link io.muster.MusterException#commandId()}
      */
     public static CallOptions retry(CommandId id) {
-        return new CallOptions(null, Objects.requireNonNull(id, "id"), null, null, null);
+        return new CallOptions(new Options(null, Objects.requireNonNull(id, "id"), null, null, null, false));
     }
 
     /**
@@ -104,7 +96,7 @@ public final class CallOptions {
             throw new IllegalArgumentException(
                     "BOUNDED needs a staleness bound; use CallOptions.readingWithin(maxStaleness)");
         }
-        return new CallOptions(null, null, null, level, null);
+        return new CallOptions(new Options(null, null, null, level, null, false));
     }
 
     /**
@@ -113,7 +105,8 @@ public final class CallOptions {
      * @param maxStaleness the maximum age of the state; positive, at most 366 days
      */
     public static CallOptions readingWithin(Duration maxStaleness) {
-        return new CallOptions(null, null, null, Consistency.BOUNDED, checked("maxStaleness", maxStaleness));
+        return new CallOptions(
+                new Options(null, null, null, Consistency.BOUNDED, checked("maxStaleness", maxStaleness), false));
     }
 
     private static Duration checked(String what, Duration value) {
@@ -130,7 +123,23 @@ public final class CallOptions {
      * @param value positive, at most 366 days
      */
     public CallOptions timeout(Duration value) {
-        return new CallOptions(key, id, checked("timeout", value), level, maxStaleness);
+        return with(checked("timeout", value), values.keyAlone());
+    }
+
+    /**
+     * Returns a copy of these options in which the key alone decides whether a write is a repetition. A later call with
+     * the key then returns the first result even if its arguments differ, such as a price that the caller looks up.
+     *
+     * <p>The method is not compared either, so use each key for one method only. The call still throws {@link
+     * io.muster.IdempotencyConflictException} if the leader cannot supply the first result, as in a rolling upgrade.
+     */
+    public CallOptions ignoringArguments() {
+        return with(values.timeout(), true);
+    }
+
+    private CallOptions with(@Nullable Duration timeout, boolean keyAlone) {
+        return new CallOptions(
+                new Options(values.key(), values.id(), timeout, values.level(), values.maxStaleness(), keyAlone));
     }
 
     /**
@@ -141,18 +150,16 @@ public final class CallOptions {
      * @param <X> the exception type
      * @return the result of the block
      * @throws X if the block throws it
+     * @throws IllegalStateException if the block returns unfinished work that an unused key cannot follow
      */
+    @SuppressWarnings({"unchecked", "NullAway"}) // the block's own result, or a Uni in place of a Uni
     public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
-        Block outer = CURRENT.get();
-        CURRENT.set(new Block(this));
+        OptionScope scope = OptionScope.of(values);
+        OptionScope outer = OptionScope.swap(scope);
         try {
-            return call.call();
+            return (T) DeferredWork.covered(scope, call.call());
         } finally {
-            if (outer == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(outer);
-            }
+            OptionScope.swap(outer);
         }
     }
 
@@ -170,9 +177,9 @@ public final class CallOptions {
         });
     }
 
-    /** Returns the block that the calling thread is running, if any. Used by Muster's interceptors. */
+    /** Returns the block that the calling thread is running, if any. */
     public static Optional<Block> current() {
-        return Optional.ofNullable(CURRENT.get());
+        return Optional.ofNullable(OptionScope.current()).map(Block::new);
     }
 
     /**
@@ -209,37 +216,35 @@ public final class CallOptions {
 
     /** One execution of a block, with its options. */
     public static final class Block {
-        private final CallOptions options;
-        /** The write that has key and id; set back on another thread if the call is asynchronous. */
-        private volatile @Nullable String usedBy;
+        private final OptionScope scope;
 
-        private Block(CallOptions options) {
-            this.options = options;
+        private Block(OptionScope scope) {
+            this.scope = scope;
         }
 
         /** Returns the timeout of calls in this block, if it sets one. */
         public Optional<Duration> timeout() {
-            return Optional.ofNullable(options.timeout);
+            return Optional.ofNullable(scope.options().timeout());
         }
 
         /** Returns the consistency level of reads in this block, if it sets one. */
         public Optional<Consistency> level() {
-            return Optional.ofNullable(options.level);
+            return Optional.ofNullable(scope.options().level());
         }
 
         /** Returns the staleness bound of reads in this block; empty unless their level is bounded. */
         public Optional<Duration> maxStaleness() {
-            return Optional.ofNullable(options.maxStaleness);
+            return Optional.ofNullable(scope.options().maxStaleness());
         }
 
         /** Returns the idempotency key of the write in this block, if it has one. */
         public Optional<String> key() {
-            return Optional.ofNullable(options.key);
+            return Optional.ofNullable(scope.claim()).map(claim -> claim.key(KeyClaim.Share.WHOLE));
         }
 
         /** Returns the command id of the write in this block, if it has one. */
         public Optional<CommandId> id() {
-            return Optional.ofNullable(options.id);
+            return Optional.ofNullable(scope.claim()).map(claim -> claim.id(KeyClaim.Share.WHOLE));
         }
 
         /**
@@ -249,22 +254,16 @@ public final class CallOptions {
          * @throws IllegalStateException if another write has already reserved them
          */
         public void take(String write) {
-            if (options.key == null && options.id == null) {
-                return;
+            if (scope.claim() != null) {
+                scope.claim().take(write, scope.inner(), !scope.inner());
             }
-            String other = usedBy;
-            if (other != null) {
-                throw new IllegalStateException(
-                        (options.key == null ? "the command id " + options.id : "the key '" + options.key + "'")
-                                + " covers one write and was used for " + other + "; call " + write
-                                + " in a separate block");
-            }
-            usedBy = write;
         }
 
         /** Releases the key and the id after a write had no result, so that the block can repeat the write. */
         public void giveBack() {
-            usedBy = null;
+            if (scope.claim() != null) {
+                scope.claim().giveBack(KeyClaim.Share.WHOLE, scope.inner());
+            }
         }
     }
 }

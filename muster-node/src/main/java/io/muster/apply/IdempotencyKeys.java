@@ -136,6 +136,12 @@ public final class IdempotencyKeys {
         return Arrays.equals(row.hash(), hash) ? row.stored() : new Stored(Applied.Kind.KEY_CONFLICT, index, NO_RESULT);
     }
 
+    /** Returns the stored result for a key, whatever its command was, or null if the key is unused. */
+    synchronized @Nullable Stored result(String key, long now) {
+        KeyPages.Row row = rows.find(key);
+        return row == null || row.expiresAt() <= now ? null : row.stored();
+    }
+
     synchronized void keep(Envelope.Key key, byte[] hash, Stored stored, long now, boolean grows) {
         // The table can exceed its byte limit only if an earlier entry was flagged as growing.
         long limit = weight <= weightMax ? weightMax : key.max() == Envelope.Key.NO_EVICTION ? Long.MAX_VALUE : weight;

@@ -9,6 +9,7 @@ import io.muster.read.ReadOptions;
 import io.muster.release.PortableQuery;
 import io.muster.spi.QueryHandler;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the queries of a {@link QueryHandler}, on this node or on a replica. Thread-safe. */
@@ -51,7 +52,7 @@ public final class TypedQueries {
 
         @Override
         public boolean needsCaller(Answer result) {
-            // Repeat a failed query on the caller's node, because a transferred exception lacks its cause.
+            // Repeat a failed query on the caller's node, where it can see the caller's thread.
             return TypedResults.isFailure(result.bytes);
         }
     }
@@ -65,7 +66,7 @@ public final class TypedQueries {
 
     /** Implements {@link Group#query} with a read of the group. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows A and its nulls
-    public <A extends @Nullable Object> A ask(Group group, ReadOptions options, Object query) {
+    public <A extends @Nullable Object> A ask(Group group, ReadOptions options, Object query, BooleanSupplier wraps) {
         byte[] encoded;
         try {
             encoded = queries.encode(Objects.requireNonNull(query, "query"));
@@ -76,7 +77,7 @@ public final class TypedQueries {
         if (answer.thrown != null) {
             throw TypedResults.<RuntimeException>rethrow(answer.thrown);
         }
-        return (A) answers.openCopy(answer.bytes);
+        return (A) answers.openCopy(answer.bytes, wraps);
     }
 
     /** Answers another node under the shared lock, or returns null if this build does not know all of the query. */
@@ -92,10 +93,10 @@ public final class TypedQueries {
         }
         try {
             Answer answer = run(query);
-            return answer.thrown == null ? answer.bytes : answers.failure(answer.thrown);
+            return answer.thrown == null ? answer.bytes : answers.failureOfQuery(answer.thrown);
         } catch (Error e) {
             // Answer with the error, or the caller would wait until its deadline.
-            return answers.failure(e);
+            return answers.failureOfQuery(e);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.muster.apply;
 
 import io.muster.ApplicationFailedException;
-import io.muster.codec.Failure;
+import io.muster.codec.CallerFailures;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.FailureDetails;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.msgpack.MalformedValueException;
@@ -11,6 +13,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +66,8 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
 
     /** Like {@link #open}, for what {@link #copy} has encoded. */
     @Nullable
-    Object openCopy(byte[] bytes) {
-        return open(bytes, false);
+    Object openCopy(byte[] bytes, BooleanSupplier wraps) {
+        return open(bytes, false, null, wraps);
     }
 
     static boolean isFailure(byte[] bytes) {
@@ -73,6 +76,11 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
 
     byte[] failure(Throwable thrown) {
         return tagged(FAILURE, failures.encode(thrown));
+    }
+
+    /** Encodes the exception of a query, with its stack trace. */
+    byte[] failureOfQuery(Throwable thrown) {
+        return tagged(FAILURE, failures.withDetails(failures.encode(thrown), thrown, TypedQueries.class));
     }
 
     private static byte[] tagged(byte tag, byte[] body) {
@@ -88,12 +96,13 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
      * @throws ApplicationFailedException if the exception cannot be rebuilt
      */
     @Nullable
-    Object open(byte[] bytes) {
-        return open(bytes, true);
+    Object open(byte[] bytes, RecentFailures.@Nullable Thrown thrown, BooleanSupplier wraps) {
+        return open(bytes, true, thrown == null ? null : thrown.details(), wraps);
     }
 
-    private @Nullable Object open(byte[] bytes, boolean applied) {
-        Failure failure;
+    private @Nullable Object open(
+            byte[] bytes, boolean applied, @Nullable FailureDetails details, BooleanSupplier wraps) {
+        Throwable failure;
         try {
             if (bytes.length > 0 && bytes[0] == VALUE) {
                 return values == null
@@ -101,17 +110,15 @@ record TypedResults(Class<?> owner, @Nullable TypeCodec<Object> values, FailureC
                         : applied ? values.decodeInSameOrder(bytes, 1) : values.decodeCopy(body(bytes));
             }
             failure = isFailure(bytes)
-                    ? failures.decode(body(bytes))
+                    ? new CallerFailures(failures, owner, applied, wraps).open(body(bytes), details)
                     : new UnknownFailure(
-                            owner.getName(),
-                            "its result has an unknown format; another node may run a different version");
+                                    owner.getName(),
+                                    "its result has an unknown format; another node may run a different version")
+                            .exception(applied);
         } catch (NotEncodableException | MalformedValueException e) {
             throw FailureCodec.ofResult(e, applied);
         }
-        throw switch (failure) {
-            case Failure.Rebuilt(Throwable exception) -> TypedResults.<RuntimeException>rethrow(exception);
-            case UnknownFailure unknown -> unknown.exception(applied);
-        };
+        throw TypedResults.<RuntimeException>rethrow(failure);
     }
 
     private static byte[] body(byte[] bytes) {

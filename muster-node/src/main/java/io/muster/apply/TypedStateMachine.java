@@ -2,13 +2,14 @@ package io.muster.apply;
 
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyContext;
-import io.muster.BulkResult;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.StateMachine;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.codec.Codecs;
 import io.muster.codec.CommandSchema;
+import io.muster.codec.FailureDetails;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
@@ -30,12 +31,11 @@ import io.muster.spi.QueryHandler;
 import io.muster.spi.StateWriter;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,12 @@ import org.jspecify.annotations.Nullable;
  * {@link #encode} and {@link #result} are thread-safe.
  */
 public final class TypedStateMachine
-        implements CommandHandler, ApplicationCode.Provider, ApplicationBuild.Provider, Inspectable, Rewindable {
+        implements CommandHandler,
+                ApplicationCode.Provider,
+                ApplicationBuild.Provider,
+                Inspectable,
+                Rewindable,
+                RecentFailures.Provider {
 
     private final StateMachine<Object, @Nullable Object> machine;
     private final TypeCodec<Object> commands;
@@ -55,6 +60,7 @@ public final class TypedStateMachine
     private final @Nullable TypedQueries queries;
     private final MachineState state;
     private final ApplicationBuild build;
+    private final RecentFailures recent = new RecentFailures();
     private final HookBuffers buffers = new HookBuffers();
     /** Why only a new process can load a state, or null. */
     private volatile @Nullable String tainted;
@@ -144,9 +150,31 @@ public final class TypedStateMachine
      *
      * @throws ApplicationFailedException if the command failed with an exception that cannot be rebuilt
      */
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows R and its nulls
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the caller knows R
     public <R extends @Nullable Object> R result(CommandResult result) {
-        return (R) results.open(result.bytes());
+        return result(result.bytes(), null, () -> true);
+    }
+
+    /**
+     * Decodes a result like {@link #result(CommandResult)}, and gives an exception its stack trace and cause.
+     *
+     * @param thrown the exceptions of the entry, or null if the command has not failed
+     * @param wraps see {@link io.muster.codec.FailureWrapping}
+     */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"}) // the caller knows R and its nulls
+    public <R extends @Nullable Object> R result(
+            byte[] outcome, RecentFailures.@Nullable OfEntry thrown, BooleanSupplier wraps) {
+        return (R) results.open(outcome, thrown == null ? null : thrown.next(outcome), wraps);
+    }
+
+    /** Returns whether a result of {@link #apply} is an exception. */
+    public static boolean isFailure(byte[] outcome) {
+        return TypedResults.isFailure(outcome);
+    }
+
+    @Override
+    public RecentFailures recentFailures() {
+        return recent;
     }
 
     @Override
@@ -171,7 +199,10 @@ public final class TypedStateMachine
             value = machine.apply(decoded, context);
         } catch (Exception e) {
             ZonedTimes.rethrowIfZoneIsUnknown(e);
-            return results.failure(e);
+            byte[] outcome = results.failure(e);
+            recent.add(
+                    context.index(), outcome, FailureDetails.of(e, TypedStateMachine.class, results.failures()), null);
+            return outcome;
         }
         return results.value(value);
     }
@@ -194,16 +225,6 @@ public final class TypedStateMachine
     /** Encodes the commands of a bulk write on the caller's thread. */
     public List<byte[]> encodeAll(List<?> all) {
         return all.stream().map(this::encode).toList();
-    }
-
-    /** Decodes the value or exception of each command in a bulk write. */
-    public <R extends @Nullable Object> BulkResult<R> results(BulkResult<byte[]> encoded) {
-        List<Callable<R>> outcomes = new ArrayList<>();
-        for (int i = 0; i < encoded.size(); i++) {
-            int position = i;
-            outcomes.add(() -> result(new CommandResult(encoded.index(), encoded.get(position))));
-        }
-        return new BulkResult<>(encoded.index(), outcomes);
     }
 
     @Override
@@ -292,7 +313,7 @@ public final class TypedStateMachine
                         .orElseThrow(
                                 () -> new IllegalArgumentException("the parameter command is null. Give a command"))),
                 results.values(),
-                (outcome, index) -> results.open(outcome)));
+                (outcome, index) -> results.open(outcome, null, () -> true)));
     }
 
     @Override

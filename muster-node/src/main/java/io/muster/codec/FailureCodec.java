@@ -18,8 +18,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  *
  * <p>The exception of a write is its result, so its bytes must be the same on every replica. They contain no stack
- * trace, no cause and no JVM-generated text (see {@link FailureText}). Classes are looked up in a closed registry built
- * at deployment; any other name is never loaded.
+ * trace, no cause and no JVM-generated text: those are the {@link FailureDetails}. Classes are looked up in a closed
+ * registry built at deployment; this class loads no other name.
  */
 public final class FailureCodec {
     private static final List<Class<?>> COMMON = List.of(
@@ -64,6 +66,10 @@ public final class FailureCodec {
     /** The key of the HTTP response, which follows the status. */
     private static final String RESPONSE = "#response";
 
+    /** The key of the encoded {@link FailureDetails}, which is the last one. Only a reply that is not stored has it. */
+    private static final String DETAILS = "#details";
+
+    private final Map<Class<?>, Optional<FailureCodec>> ofClasses = new ConcurrentHashMap<>();
     private final Map<String, FailureType> registry;
     private final List<CodecProblem> problems;
 
@@ -201,6 +207,65 @@ public final class FailureCodec {
             out.raw(fields);
         }
         return out.toByteArray();
+    }
+
+    /**
+     * Adds the details of an exception to its encoding, for a reply that is neither stored nor compared. Older versions
+     * skip them.
+     *
+     * @param invoker the class that has called the application's method
+     */
+    public byte[] withDetails(byte[] encoded, Throwable thrown, Class<?> invoker) {
+        Unpacker in = new Unpacker(encoded);
+        in.tuple(3);
+        in.skip();
+        in.skip();
+        int head = (int) in.position();
+        boolean absent = in.nil();
+        FailureType type = typeOf(thrown);
+        FailureDetails details = FailureDetails.of(thrown, invoker, this);
+        // A map in place of nil would tell the reader that fields which could not be encoded are null.
+        if (details == null || (absent && type != null && type.hasFields())) {
+            return encoded;
+        }
+        int count = absent ? 0 : in.map();
+        Packer out = new Packer();
+        out.raw(Arrays.copyOf(encoded, head));
+        out.map(count + 1);
+        out.raw(Arrays.copyOfRange(encoded, (int) in.position(), encoded.length));
+        out.string(DETAILS);
+        out.binary(Packer.pack(details::write));
+        out.end();
+        return out.toByteArray();
+    }
+
+    /** Returns what {@link #withDetails} has added to an encoded exception, or null. */
+    public static @Nullable FailureDetails details(byte[] bytes) {
+        Unpacker in = new Unpacker(bytes);
+        in.tuple(3);
+        in.skip();
+        in.skip();
+        for (int left = in.nil() ? 0 : in.map(); left > 0; left--) {
+            if (in.string().equals(DETAILS)) {
+                return FailureDetails.read(new Unpacker(in.binary()));
+            }
+            in.skip();
+        }
+        return null;
+    }
+
+    /** Returns a codec for a class that need not be registered, or null if its fields cannot be examined. */
+    @Nullable
+    FailureCodec ofClass(Class<?> type) {
+        return ofClasses
+                .computeIfAbsent(type, any -> {
+                    try {
+                        return Optional.of(build(new Codecs(), List.of(type), type.getSimpleName(), true));
+                    } catch (RuntimeException | LinkageError | StackOverflowError e) {
+                        return Optional.empty();
+                    }
+                })
+                .orElse(null);
     }
 
     /** Encodes an exception of which only the binary class name and the message are known. */

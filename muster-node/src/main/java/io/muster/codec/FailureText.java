@@ -38,14 +38,19 @@ final class FailureText {
     }
 
     static @Nullable String message(Throwable thrown) {
-        String message;
+        String message = whole(thrown);
+        return message == null || isJvmGenerated(thrown.getClass(), message) ? null : message;
+    }
+
+    /** Returns the message even if the JVM has generated it. */
+    static @Nullable String whole(Throwable thrown) {
         try {
-            message = thrown.getMessage();
+            String message = thrown.getMessage();
+            return message == null ? null : wellFormed(message);
         } catch (RuntimeException e) {
             // If getMessage fails, the class name alone describes the failure.
             return null;
         }
-        return message == null || isJvmGenerated(thrown.getClass(), message) ? null : wellFormed(message);
     }
 
     private static boolean isJvmGenerated(Class<?> type, String message) {
@@ -61,7 +66,7 @@ final class FailureText {
     /**
      * Truncates a text to {@link #MESSAGE_BYTES_MAX} bytes of UTF-8, and replaces lone surrogates with question marks.
      */
-    private static String wellFormed(String text) {
+    static String wellFormed(String text) {
         StringBuilder kept = new StringBuilder(Math.min(text.length(), MESSAGE_BYTES_MAX));
         int bytes = 0;
         for (int i = 0; i < text.length(); ) {

@@ -105,7 +105,7 @@ final class FailureType {
             problems.add(new CodecProblem(
                     CodecProblem.Kind.NO_CONSTRUCTOR,
                     place.path(),
-                    "no constructor can rebuild it, so it will arrive as ApplicationFailedException",
+                    "no constructor can rebuild it, so it may arrive as ApplicationFailedException",
                     "Add (String), or one whose parameters are named like the fields, compiled with -parameters"));
         }
         return new FailureType(type, new Members(type.getSimpleName(), members, null), rebuilders, whole);

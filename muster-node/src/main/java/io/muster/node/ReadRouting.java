@@ -1,5 +1,6 @@
 package io.muster.node;
 
+import io.muster.apply.WriteLookup;
 import io.muster.codec.msgpack.Unpacker;
 import io.muster.node.groups.LocalGroup;
 import io.muster.node.groups.NodeAccess;
@@ -27,11 +28,13 @@ final class ReadRouting {
     static void connect(Map<String, LocalGroup> groups, NodeAccess node, Releases releases) {
         Map<Integer, LocalGroup> readable = new TreeMap<>();
         Map<Integer, TurnAgent> turns = new TreeMap<>();
+        Map<String, LocalGroup> ofApplication = new TreeMap<>();
         groups.forEach((name, local) -> {
             RemoteGroup standby = releases.asStandby(name);
             if ((name.startsWith("muster-") && standby == null) || local.state().none()) {
                 return;
             }
+            local.handle().replies().askWith(node.requests());
             ClientGroup remote = new ClientGroup(local, node);
             StandbyReads others = new StandbyReads(remote, node::hasEnded);
             if (node.ports().config().client()) {
@@ -40,6 +43,9 @@ final class ReadRouting {
             }
             TurnAgent agent = new TurnAgent(remote);
             readable.put(remote.id(), local);
+            if (!name.startsWith("muster-")) {
+                ofApplication.put(name, local);
+            }
             turns.put(remote.id(), agent);
             StandbyReads onStandby = standby == null ? null : new StandbyReads(standby, node::hasEnded);
             BoundedReads bounded = new BoundedReads(
@@ -48,7 +54,23 @@ final class ReadRouting {
         });
         if (!readable.isEmpty()) {
             serve(node, releases, new ReplicaReads(node.host(), node.ports().config(), readable, node.loop()), turns);
+            serveWrites(node, ofApplication);
         }
+    }
+
+    private static void serveWrites(NodeAccess node, Map<String, LocalGroup> groups) {
+        node.requests()
+                .serve(
+                        WriteLookup.TOPIC,
+                        request -> CompletableFuture.completedFuture(WriteLookup.answer(request, name -> {
+                            LocalGroup group = groups.get(name);
+                            return group == null
+                                    ? null
+                                    : new WriteLookup.Source(
+                                            group.state().handler(),
+                                            group.state().state(),
+                                            node.ports().cluster());
+                        })));
     }
 
     private static void serve(NodeAccess node, Releases releases, ReplicaReads reads, Map<Integer, TurnAgent> turns) {

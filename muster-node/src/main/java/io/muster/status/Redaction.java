@@ -28,6 +28,11 @@ public final class Redaction {
         return EXCEPTION_MESSAGE.matcher(unquoted).replaceFirst("$1");
     }
 
+    /** Returns a message for a caller without credentials: without paths, and without the text of an exception. */
+    public static String forAnyone(String message) {
+        return withoutPaths(withoutValues(message));
+    }
+
     /** Returns a message, or several joined ones, each cut at its first path. */
     public static String withoutPaths(String message) {
         return FROM_PATH.matcher(message).replaceAll("[see the node's log]");

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a group for callers without credentials, with file paths removed from all messages. For compatibility,
- * each endpoint keeps its own selection of the fields.
+ * The status of a group for callers without credentials, without file paths and the texts of exceptions. For
+ * compatibility, each endpoint keeps its own selection of the fields.
  */
 public record StatusReport(ClusterStatus status) {
     /** Returns all components and the version of Muster, for {@code /muster/status} of the management server. */
@@ -25,7 +25,7 @@ public record StatusReport(ClusterStatus status) {
         fields.put("musterVersion", MusterVersion.CURRENT);
         for (String message : List.of("reason", "failure", "warning")) {
             if (fields.get(message) instanceof String text) {
-                fields.put(message, Redaction.withoutPaths(text));
+                fields.put(message, Redaction.forAnyone(text));
             }
         }
         return fields;
@@ -89,7 +89,7 @@ public record StatusReport(ClusterStatus status) {
                                 member.state() != Member.State.UNREACHABLE && member.state() != Member.State.UNKNOWN)
                         .count());
         data.put("failuresTolerated", status.failuresTolerated());
-        data.put("warning", status.warning() == null ? null : Redaction.withoutPaths(status.warning()));
+        data.put("warning", status.warning() == null ? null : Redaction.forAnyone(status.warning()));
         return data;
     }
 

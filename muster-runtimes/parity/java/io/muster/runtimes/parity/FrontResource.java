@@ -36,6 +36,20 @@ public class FrontResource {
         return side.equals("plain") ? plain.load(kind) : replicated.load(kind);
     }
 
+    /** Catches the exception of a bug in a write. */
+    @POST
+    @Path("{side}/caught/{bug}")
+    public String caught(@PathParam("side") String side, @PathParam("bug") int bug, @QueryParam("name") String name) {
+        return Bugs.describe(() -> fail(side, bug, name));
+    }
+
+    /** Leaves the exception of a bug in a write to the runtime. */
+    @POST
+    @Path("{side}/uncaught/{bug}")
+    public int fail(@PathParam("side") String side, @PathParam("bug") int bug, @QueryParam("name") String name) {
+        return side.equals("plain") ? plain.fail(bug, name) : replicated.fail(bug, name);
+    }
+
     /** Writes once for each kind. Later calls get the stored result. */
     @POST
     @Path("{side}/key/{kind}")

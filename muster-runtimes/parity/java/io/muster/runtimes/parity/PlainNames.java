@@ -57,6 +57,11 @@ public class PlainNames {
         return Answers.stage(kind, last);
     }
 
+    public int fail(int bug, String name) {
+        last = name;
+        return Bugs.run(bug, last);
+    }
+
     public CompletionStage<Response> load(String kind) {
         return Answers.stage(kind, last);
     }

@@ -61,6 +61,12 @@ public class ReplicatedNames {
         return Answers.stage(kind, last);
     }
 
+    @Replicated
+    public int fail(int bug, String name) {
+        last = name;
+        return Bugs.run(bug, last);
+    }
+
     public CompletionStage<Response> load(String kind) {
         return Answers.stage(kind, last);
     }

@@ -29,7 +29,7 @@ record GroupReadiness(String name, Cluster cluster, Supplier<ClusterStatus> grou
     /** Checks the group, and then a further reason not to be ready. The notes leave the node ready. */
     HealthCheckResponse call(Supplier<Optional<String>> further, Map<String, Optional<String>> notes) {
         HealthCheckResponseBuilder response = HealthCheckResponse.named(name);
-        notes.forEach((key, note) -> note.ifPresent(text -> response.withData(key, Redaction.withoutPaths(text))));
+        notes.forEach((key, note) -> note.ifPresent(text -> response.withData(key, Redaction.forAnyone(text))));
         try {
             ClusterStatus status = group.get();
             StatusReport report = new StatusReport(status);

@@ -27,7 +27,7 @@ final class StatusData {
     static HealthCheckResponse answer(HealthCheckResponseBuilder response, @Nullable String reason) {
         if (reason != null) {
             String code = reason.startsWith("MUSTER-") ? reason.split(" ", 2)[0] : NodeCodes.NOT_READY;
-            response.withData("reason", Redaction.withoutPaths(reason)).withData("code", code);
+            response.withData("reason", Redaction.forAnyone(reason)).withData("code", code);
         }
         return response.status(reason == null).build();
     }

@@ -3,16 +3,20 @@ package io.muster.cdi.rest;
 import io.muster.ApplicationFailedException;
 import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
+import io.muster.CommandRejectedException;
+import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.NotLeaderException;
 import io.muster.NotReadyException;
 import io.muster.StorageException;
+import io.muster.codes.ServiceCodes;
 import io.muster.json.Json;
 import io.muster.status.HttpStatus;
 import io.muster.status.Redaction;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +31,11 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
     /** The outcome of a command that was applied and threw. A client that reads DEFINITE may send the command again. */
     private static final String APPLIED = "APPLIED";
 
+    private static final int SERVER_ERROR = 500;
     private static final int UNAVAILABLE = 503;
+
+    /** The codes, besides those of status 500, whose messages repeat an exception of the application. */
+    private static final Set<String> QUOTING = Set.of(ApplyHaltedException.CODE, ServiceCodes.WORKFLOW_FAILED);
 
     static ErrorAnswer of(MusterException failure) {
         int status = HttpStatus.of(failure);
@@ -52,13 +60,26 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
         return new ErrorAnswer(status, headers, Json.write(body));
     }
 
-    /** The text of a node that has halted or cannot store may name its files; that of the application stays whole. */
-    private static @Nullable String message(MusterException failure) {
-        String text = failure.getMessage();
-        boolean ofNode = failure instanceof StorageException
-                || failure instanceof NotReadyException
-                || failure instanceof ApplyHaltedException;
-        return text != null && ofNode ? Redaction.withoutPaths(text) : text;
+    /** Returns whether the message of a failure may quote the application, and so stays out of the response. */
+    static boolean isHidden(MusterException failure) {
+        return HttpStatus.of(failure) == SERVER_ERROR
+                || failure.getCause() != null
+                || QUOTING.contains(failure.code())
+                || (failure instanceof CommandRejectedException rejected
+                        && rejected.reason() == CommandRejectedException.Reason.NOT_ENCODABLE);
+    }
+
+    private static String message(MusterException failure) {
+        if (failure instanceof IdempotencyConflictException) {
+            // The application may have put more than the client's text into the key.
+            return failure.code() + " the idempotency key belongs to another request, which may have been applied";
+        }
+        if (isHidden(failure)) {
+            return failure.code() + " the request has failed; the server has the details";
+        }
+        // The text of a node that has halted or cannot store may name its files.
+        boolean ofNode = failure instanceof StorageException || failure instanceof NotReadyException;
+        return ofNode ? Redaction.forAnyone(failure.getMessage()) : failure.getMessage();
     }
 
     /** Whole seconds, as the header wants them; zero would mean at once. */

@@ -10,7 +10,7 @@ import jakarta.ws.rs.ext.Provider;
 /**
  * Maps a {@link MusterException} to an HTTP response: 503 with {@code Retry-After} if a retry can succeed, 504 if the
  * outcome is unknown, and 400, 404, 409, 413 or 500 otherwise. Application exceptions are left to the application's
- * mappers.
+ * mappers. A message that may quote the application is logged instead of being sent.
  *
  * <p>Runtimes that scan for providers find this class. An application that lists its classes must include it.
  */
@@ -23,6 +23,7 @@ public class MusterExceptionMapper implements ExceptionMapper<MusterException> {
     @Override
     public Response toResponse(MusterException failure) {
         ErrorAnswer answer = ErrorAnswer.of(failure);
+        HiddenFailures.log(failure);
         Response.ResponseBuilder response = Response.status(answer.status())
                 .type(MediaType.APPLICATION_JSON_TYPE)
                 .entity(answer.body());

@@ -1,6 +1,7 @@
 package io.muster.cdi.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -29,9 +30,12 @@ import io.muster.ServiceException;
 import io.muster.SessionExpiredException;
 import io.muster.StorageException;
 import io.muster.apply.WriteFailedException;
+import io.muster.cdi.Warnings;
+import io.muster.codes.ServiceCodes;
 import io.muster.node.call.VoidedWriteException;
 import io.muster.read.SessionTokenException;
 import io.muster.read.StaleReadException;
+import io.muster.service.entity.DeadLetterException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -149,8 +153,39 @@ class ErrorAnswerTest {
     }
 
     @Test
+    void noAnswerQuotesTheApplication() {
+        String text = "31.01.1980";
+        ServiceException caused = new ServiceException("MUSTER-0803", ServiceException.Reason.UNAVAILABLE, text);
+        caused.initCause(new IllegalStateException(text));
+        for (MusterException failure : List.of(
+                new ApplicationFailedException("a.B", text),
+                new WriteFailedException(7, "an Error", null, new AssertionError(text)),
+                new ApplyHaltedException(7, text, ID),
+                new VoidedWriteException(VoidedWriteException.VOIDED, text, ID),
+                new IdempotencyConflictException(text, ID),
+                new CommandRejectedException(CommandRejectedException.Reason.NOT_ENCODABLE, text, ID),
+                new NotReadyException(ClusterStatus.Phase.HALTED, "java.lang.IllegalStateException: " + text, ID),
+                new DeadLetterException("m", text),
+                new ServiceException(ServiceCodes.WORKFLOW_FAILED, ServiceException.Reason.CLOSED, text),
+                caused)) {
+            String body = ErrorAnswer.of(failure).body();
+            assertFalse(body.contains(text), body);
+        }
+    }
+
+    @Test
+    void aHiddenFailureIsLogged() {
+        try (Warnings warnings = new Warnings()) {
+            HiddenFailures.log(new ApplicationFailedException("a.B", "no"));
+            HiddenFailures.log(new NotLeaderException("n2", null, ID));
+            assertEquals(List.of("MUSTER-0112 a request was answered with status 500"), warnings.with("answered"));
+        }
+    }
+
+    @Test
     void bodyIsEscaped() {
-        ErrorAnswer answer = ErrorAnswer.of(new ApplicationFailedException("a.B", "say \"no\"\n\\ \u0001 \ud800 ü"));
+        ErrorAnswer answer = ErrorAnswer.of(
+                new ServiceException("MUSTER-0801", ServiceException.Reason.INVALID, "say \"no\"\n\\ \u0001 \ud800 ü"));
         assertTrue(
                 answer.body().contains("say \\\"no\\\"\\n\\\\ \\u0001 \\ud800 ü\",\"commandId\":null}"), answer::body);
         assertEquals(

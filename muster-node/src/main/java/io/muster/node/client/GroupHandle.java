@@ -8,6 +8,7 @@ import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
+import io.muster.Host;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.OverloadedException;
@@ -80,6 +81,7 @@ public final class GroupHandle implements Group, RefusedIds {
     private final Supplier<UUID> cluster;
     private final Supplier<ClusterStatus> status;
     private final BooleanSupplier local;
+    private final TypedReplies replies;
 
     /**
      * What a handle uses of the group's replica on this node.
@@ -96,7 +98,8 @@ public final class GroupHandle implements Group, RefusedIds {
             CallLimiter admission,
             Mailbox<LoopRequest> requests,
             GroupReads reads,
-            LocalReplica replica) {
+            LocalReplica replica,
+            Host host) {
         this.id = groupContext.id();
         this.name = groupContext.name();
         this.config = groupContext.node().config();
@@ -115,6 +118,7 @@ public final class GroupHandle implements Group, RefusedIds {
         this.lifetime = groupContext.lifetime();
         this.cluster = () -> clusterOf(groupContext);
         this.status = replica.status;
+        this.replies = new TypedReplies(this, host, config);
     }
 
     /**
@@ -132,6 +136,11 @@ public final class GroupHandle implements Group, RefusedIds {
 
     public GroupReads reads() {
         return reads;
+    }
+
+    /** Returns what decodes the results of a typed state machine. */
+    public TypedReplies replies() {
+        return replies;
     }
 
     boolean mayReuseName() {
@@ -359,7 +368,7 @@ public final class GroupHandle implements Group, RefusedIds {
     public <R extends @Nullable Object> R write(Object command, Duration timeout) {
         LockedSection.forbid("a write");
         TypedStateMachine typed = typed();
-        return typed.result(await(write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN_WAITING), timeout));
+        return replies.open(await(write(typed.encode(command), WriteOptions.of(timeout), Entry.OWN_WAITING), timeout));
     }
 
     private CommandResult await(Submitted call, Duration timeout) {
@@ -393,7 +402,7 @@ public final class GroupHandle implements Group, RefusedIds {
         byte[] bytes = typed.encode(command);
         WriteOptions options = WriteOptions.of(timeout);
         return LockedSection.start(environment, () -> write(bytes, options, Entry.OWN).future)
-                .thenApply(typed::result);
+                .thenCompose(replies::openLater);
     }
 
     TypedStateMachine typed() {
@@ -436,8 +445,7 @@ public final class GroupHandle implements Group, RefusedIds {
 
     @Override
     public <R extends @Nullable Object> BulkResult<R> writeAll(List<?> commands, WriteOptions options) {
-        TypedStateMachine typed = typed();
-        return typed.results(callAll(typed.encodeAll(commands), options));
+        return replies.openAll(callAll(typed().encodeAll(commands), options));
     }
 
     /**
@@ -483,7 +491,7 @@ public final class GroupHandle implements Group, RefusedIds {
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
     public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
-        return typed().queries().ask(this, options, query);
+        return typed().queries().ask(this, options, query, replies.wraps());
     }
 
     @Override

@@ -110,14 +110,14 @@ final class SessionGroup implements Group, RefusedIds {
     @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
     public <R extends @Nullable Object> R write(Object command, Duration timeout) {
         TypedStateMachine typed = group.typed();
-        return typed.result(call(typed.encode(command), WriteOptions.of(timeout)));
+        return group.replies().open(call(typed.encode(command), WriteOptions.of(timeout)));
     }
 
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals")
     public <R extends @Nullable Object> CompletableFuture<R> writeAsync(Object command, Duration timeout) {
         TypedStateMachine typed = group.typed();
-        return submit(typed.encode(command), WriteOptions.of(timeout)).thenApply(typed::result);
+        return submit(typed.encode(command), WriteOptions.of(timeout)).thenCompose(group.replies()::openLater);
     }
 
     /**
@@ -198,7 +198,7 @@ final class SessionGroup implements Group, RefusedIds {
     @Override
     @SuppressWarnings("TypeParameterUnusedInFormals") // the type of the answer is known to the caller
     public <A extends @Nullable Object> A query(ReadOptions options, Object query) {
-        return group.typed().queries().ask(this, options, query);
+        return group.typed().queries().ask(this, options, query, group.replies().wraps());
     }
 
     @Override

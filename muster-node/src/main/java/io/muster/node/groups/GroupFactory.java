@@ -130,7 +130,7 @@ public record GroupFactory(
             }
             return view.status(name, driver.snapshot(), state, environment.nanoTime());
         });
-        GroupHandle handle = new GroupHandle(groupContext, handler, admission, loop.requests(), reads, replica);
+        GroupHandle handle = new GroupHandle(groupContext, handler, admission, loop.requests(), reads, replica, host);
         waiting.setView(new RunningGroupView(driver, state, view, environment));
         return new LocalGroup(driver, state, handle, waiting);
     }

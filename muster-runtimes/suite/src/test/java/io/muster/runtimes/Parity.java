@@ -31,6 +31,8 @@ final class Parity {
             Map.entry("busy", 503),
             Map.entry("bare", 410)));
 
+    private static final int BUGS = 10;
+
     private final Server server;
     private final List<String> differences = new ArrayList<>();
     private int calls;
@@ -52,6 +54,10 @@ final class Parity {
                 parity.compare("/uni/*/" + kind, status, "POST", "GET");
             }
         });
+        for (int bug = 0; bug < BUGS; bug++) {
+            parity.compare("/front/*/caught/" + bug, 200, "POST");
+        }
+        parity.compare("/front/*/uncaught/1", 500, "POST");
         parity.compare("/*/entity", 200, "POST", "GET");
         parity.compare("/*/visitor", 200, "GET");
         parity.compare("/*/origin", 200, "GET");
@@ -82,6 +88,11 @@ final class Parity {
         headers.putAll(response.headers().map());
         headers.remove("Date");
         headers.remove("Muster-Session");
-        return new Reply(response.statusCode(), headers, response.body());
+        // Quarkus numbers the requests that have failed.
+        String body = response.body().replaceAll("Error id [\\w-]+", "Error id");
+        if (!body.equals(response.body())) {
+            headers.remove("Content-Length");
+        }
+        return new Reply(response.statusCode(), headers, body);
     }
 }

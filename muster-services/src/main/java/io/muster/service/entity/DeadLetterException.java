@@ -20,7 +20,8 @@ public class DeadLetterException extends ServiceException {
                 ServiceCodes.DEAD_LETTER,
                 Reason.MISUSE,
                 "message " + messageId + " is a dead letter after " + failure
-                        + ": remove the cause, then requeue or drop it");
+                        + ": remove the cause, then requeue or drop it. The node that ran it has logged the stack"
+                        + " trace under " + ServiceCodes.ENTITY_THREW);
         this.messageId = messageId;
     }
 

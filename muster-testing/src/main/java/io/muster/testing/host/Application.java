@@ -39,6 +39,7 @@ final class Application {
                     loader,
                     () -> SimNodeFactory.on(machine::start, () -> initializer(beans, loader)
                             .addExtensions(extensions)
+                            .addExtensions(new ImplicitInjection())
                             .initialize()));
             return new Application(loader, settings, container);
         } catch (RuntimeException | Error e) {

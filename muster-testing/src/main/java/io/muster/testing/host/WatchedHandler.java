@@ -3,6 +3,7 @@ package io.muster.testing.host;
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.apply.WorkSource;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.view.StateObject;
 import io.muster.inspect.Inspectable;
 import io.muster.inspect.Rewindable;
@@ -27,7 +28,13 @@ import org.jspecify.annotations.Nullable;
  * A command handler decorator that reports the results and state of one replica incarnation to its
  * {@link ReplicaComparison}.
  */
-final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, Inspectable, Rewindable, WorkSource {
+final class WatchedHandler
+        implements CommandHandler,
+                ApplicationCode.Provider,
+                Inspectable,
+                Rewindable,
+                WorkSource,
+                RecentFailures.Provider {
     private final CommandHandler replica;
     private final String incarnation;
     private final ReplicaComparison comparison;
@@ -47,6 +54,11 @@ final class WatchedHandler implements CommandHandler, ApplicationCode.Provider, 
     @Override
     public @Nullable ApplicationCode applicationCode() {
         return ApplicationCode.of(replica);
+    }
+
+    @Override
+    public @Nullable RecentFailures recentFailures() {
+        return RecentFailures.of(replica);
     }
 
     @Override

@@ -2,15 +2,16 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
-import io.muster.MusterException;
 import io.muster.apply.WorkSource;
 import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.cdi.extension.model.BatchHook;
+import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.Migration;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.codec.FailureDetails;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.msgpack.MalformedValueException;
-import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.msgpack.Packer;
 import io.muster.codec.state.Frozen;
 import io.muster.codec.state.ObjectState;
@@ -63,7 +64,8 @@ public final class BeanStateMachine
                 ApplicationBuild.Provider,
                 Inspectable,
                 Rewindable,
-                WorkSource {
+                WorkSource,
+                RecentFailures.Provider {
     private final Object node;
     private final CommandTable table;
     private String lastCommand = "";
@@ -80,7 +82,8 @@ public final class BeanStateMachine
     private boolean rolledBack;
     private Consumer<Consumer<CommandHandler>> copies = Rewindable.super::withCopy;
     private Set<Integer> startingWork = Set.of();
-    private final ThrownExceptions thrown = new ThrownExceptions();
+    private final ExceptionCopies exceptions = new ExceptionCopies();
+    private final RecentFailures recent = new RecentFailures();
     private final BeanGroupState state;
     private @Nullable CallObserver observer;
     private final Code code;
@@ -237,24 +240,15 @@ public final class BeanStateMachine
             ResultCodec.rethrowLocalError(exception);
         }
         byte[] outcome = ResultCodec.failure(method, exception);
-        // Keep no copy of Muster's own exceptions: they say nothing about the outcome of the enclosing write.
-        if (!(exception instanceof MusterException || exception instanceof NotEncodableException)
-                && ResultCodec.isIncomplete(method, outcome)) {
-            thrown.add(context.index(), outcome, exception);
-        }
+        FailureDetails details = FailureDetails.of(exception, BeanMethod.Invoker.class, method.failures());
+        boolean copies = details != null && !details.own() && ResultCodec.needsCopy(method, outcome);
+        recent.add(context.index(), outcome, details, copies ? exceptions.of(exception) : null);
         return outcome;
     }
 
-    /**
-     * Removes and returns this replica's full copy of an exception that {@code outcome} encodes only in part, or
-     * returns null if there is no copy. Thread-safe.
-     */
-    public @Nullable Throwable takeException(WriteMethod method, long index, byte[] outcome) {
-        Throwable copy = thrown.take(index, outcome);
-        if (copy != null) {
-            copy.fillInStackTrace().addSuppressed(new ResultCodec.AppliedException(method.where(), index));
-        }
-        return copy;
+    @Override
+    public RecentFailures recentFailures() {
+        return recent;
     }
 
     /**

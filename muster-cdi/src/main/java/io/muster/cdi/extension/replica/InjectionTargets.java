@@ -5,6 +5,8 @@ import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.enterprise.inject.spi.InjectionPoint;
 import jakarta.enterprise.inject.spi.InjectionTarget;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +21,17 @@ public interface InjectionTargets {
     /** Returns the factory of a CDI Full container. */
     static InjectionTargets of(Supplier<BeanManager> container) {
         return new InjectionTargets() {
+            // The target from the validation is kept. Extensions may rewrite an injection point, as Helidon does for a
+            // claim of a JWT, but the container asks them only during the deployment.
+            private final Map<Class<?>, InjectionTarget<?>> validated = new ConcurrentHashMap<>();
+
             @Override
+            @SuppressWarnings("unchecked") // each target is stored under its own class
             public <T> InjectionTarget<T> of(AnnotatedType<T> type, @Nullable Bean<T> bean) {
                 Bean<T> owner = UninterceptedType.withoutStereotypes(bean);
-                return container.get().getInjectionTargetFactory(type).createInjectionTarget(owner);
+                return (InjectionTarget<T>) validated.computeIfAbsent(
+                        type.getJavaClass(),
+                        any -> container.get().getInjectionTargetFactory(type).createInjectionTarget(owner));
             }
 
             @Override

@@ -93,7 +93,7 @@ public final class RemoteReads {
                     new ReplicaScope(node, target.bean.group(), null, time)
                             .run(() -> target.method.invoker().invoke(plain.of(target.bean), arguments)));
         } catch (Throwable e) {
-            return ResultCodec.failure(target.method, e);
+            return ResultCodec.failureOfRead(target.method, e);
         }
     }
 }

@@ -1,19 +1,22 @@
 package io.muster.cdi.extension.replica;
 
+import io.muster.ApplicationFailedException;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.result.ResultForms;
+import io.muster.codec.CallerFailures;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.UnknownFailure;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +53,9 @@ public final class ResultCodec {
         }
     }
 
-    /** Encodes a method's return value, or the value of the stage that it returned. */
+    /** Encodes the return value of a read, or the value of the stage that it returned. */
     static byte[] value(BeanMethod method, @Nullable Object returned) {
-        return value(method, returned, thrown -> failure(method, thrown));
+        return value(method, returned, thrown -> failureOfRead(method, thrown));
     }
 
     /** Encodes a return value, and uses {@code failed} to encode the exception of a failed stage. */
@@ -99,6 +102,13 @@ public final class ResultCodec {
                 method.failures().encode(thrown, RestFailures.statusToStore(thrown), encodeResponse(method, thrown)));
     }
 
+    /** Encodes what a read threw, with its stack trace and causes. */
+    static byte[] failureOfRead(BeanMethod method, Throwable thrown) {
+        return tagged(
+                FAILURE,
+                method.failures().withDetails(body(failure(method, thrown)), thrown, BeanMethod.Invoker.class));
+    }
+
     private static byte @Nullable [] encodeResponse(BeanMethod method, Throwable thrown) {
         TypeCodec<Object> codec = method.responses();
         Object response = ResultForms.omitsResponses() ? null : RestFailures.response(thrown);
@@ -129,13 +139,6 @@ public final class ResultCodec {
         }
     }
 
-    /** Gives a replica's own copy of an exception the stored response, which shares nothing with the state. */
-    public static Throwable withResponse(BeanMethod method, byte[] outcome, Throwable copy) {
-        byte[] body = body(outcome);
-        return Objects.requireNonNull(
-                RestFailures.restore(copy, FailureCodec.summary(body), decodeResponse(method, body)));
-    }
-
     private static byte[] body(byte[] outcome) {
         return Arrays.copyOfRange(outcome, 1, outcome.length);
     }
@@ -153,11 +156,27 @@ public final class ResultCodec {
      * @throws Throwable what the method threw, under its own type when that can be rebuilt
      */
     public static @Nullable Object open(BeanMethod method, byte[] outcome, long index) throws Throwable {
+        return open(method, outcome, index, null, () -> true);
+    }
+
+    /**
+     * Decodes an outcome for the application's own caller.
+     *
+     * @param recorded what a replica knows of the write's exception, or null
+     * @param wraps see {@link io.muster.codec.FailureWrapping}
+     */
+    public static @Nullable Object open(
+            BeanMethod method,
+            byte[] outcome,
+            long index,
+            RecentFailures.@Nullable Thrown recorded,
+            BooleanSupplier wraps)
+            throws Throwable {
         if (outcome.length == 0) {
             throw new IllegalStateException("the result of " + method.where() + " at index " + index + " is empty");
         }
         if (isFailure(outcome)) {
-            throw failure(method, body(outcome), index);
+            throw failure(method, outcome, index, recorded, wraps);
         }
         TypeCodec<Object> codec = method.result();
         try {
@@ -189,28 +208,45 @@ public final class ResultCodec {
                 || (RestFailures.status(summary) != RestFailures.NONE && FailureCodec.response(body) == null);
     }
 
+    /** Returns whether a replica keeps a copy of the exception behind an outcome, for the sake of its fields. */
+    static boolean needsCopy(BeanMethod method, byte[] outcome) {
+        FailureCodec.Summary summary = FailureCodec.summary(body(outcome));
+        return isIncomplete(method, outcome)
+                || (summary.className().startsWith("jakarta.") && RestFailures.status(summary) == RestFailures.NONE);
+    }
+
     /** Whether the write has thrown. */
     public static boolean isFailure(byte[] outcome) {
         return outcome.length > 0 && outcome[0] == FAILURE;
     }
 
-    private static Throwable failure(BeanMethod method, byte[] body, long index) {
-        Throwable rebuilt;
+    private static Throwable failure(
+            BeanMethod method,
+            byte[] outcome,
+            long index,
+            RecentFailures.@Nullable Thrown recorded,
+            BooleanSupplier wraps) {
+        byte[] body = body(outcome);
+        Throwable copy = recorded == null ? null : recorded.takeCopy();
+        Throwable known;
         try {
-            rebuilt = method.failures().decode(body) instanceof Failure.Rebuilt own ? own.exception() : null;
+            known = copy != null && isIncomplete(method, outcome)
+                    ? copy
+                    : method.failures().decode(body) instanceof Failure.Rebuilt own ? own.exception() : null;
         } catch (MalformedValueException e) {
             // Another release has given a field another type. The class and the message are still known.
-            rebuilt = null;
+            known = null;
         }
         FailureCodec.Summary summary = FailureCodec.summary(body);
-        rebuilt = RestFailures.restore(rebuilt, summary, decodeResponse(method, body));
-        if (rebuilt == null) {
-            return new UnknownFailure(summary.className(), summary.message())
-                    .exception(method instanceof BeanMethod.WriteMethod);
+        // The stored response shares nothing with the state, unlike that of a copy.
+        known = RestFailures.restore(known, summary, decodeResponse(method, body));
+        boolean writes = method instanceof BeanMethod.WriteMethod;
+        Throwable thrown = new CallerFailures(
+                        method.failures(), method.invoker().method().getDeclaringClass(), writes, wraps)
+                .open(summary, known, copy, recorded == null ? FailureCodec.details(body) : recorded.details());
+        if (writes && !(thrown instanceof ApplicationFailedException)) {
+            thrown.addSuppressed(new AppliedException(method.where(), index));
         }
-        if (method instanceof BeanMethod.WriteMethod) {
-            rebuilt.addSuppressed(new AppliedException(method.where(), index));
-        }
-        return rebuilt;
+        return thrown;
     }
 }

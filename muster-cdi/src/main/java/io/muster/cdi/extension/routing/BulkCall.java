@@ -1,13 +1,17 @@
 package io.muster.cdi.extension.routing;
 
-import io.muster.ApplicationFailedException;
 import io.muster.BulkResult;
+import io.muster.CommandResult;
 import io.muster.Group;
+import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.WriteOptions;
+import io.muster.apply.BulkFormat;
 import io.muster.cdi.Bulk;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.replica.ResultCodec;
+import io.muster.codec.RecentFailures;
+import io.muster.read.ClientSession;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,13 +26,21 @@ import org.jspecify.annotations.Nullable;
 final class BulkCall implements Bulk.Call {
     private final CallRouter router;
     private final Group group;
+    private final ClientSession session;
     private final WriteMethod method;
     private final Duration timeout;
     private final byte[] command;
 
-    BulkCall(CallRouter router, Group group, WriteMethod method, Duration defaultTimeout, byte[] command) {
+    BulkCall(
+            CallRouter router,
+            Group group,
+            ClientSession session,
+            WriteMethod method,
+            Duration defaultTimeout,
+            byte[] command) {
         this.router = router;
         this.group = group;
+        this.session = session;
         this.method = method;
         this.timeout = method.timeout() == null ? defaultTimeout : method.timeout();
         this.command = command;
@@ -49,37 +61,38 @@ final class BulkCall implements Bulk.Call {
     @Override
     public BulkResult<@Nullable Object> commit(List<Bulk.Call> all) {
         Commit commit = new Commit(all);
+        BulkResult<byte[]> results;
         try {
-            return commit.decode(group.callAll(commit.commands(), commit.options()));
+            try {
+                results = group.callAll(commit.commands(), commit.options());
+            } catch (IdempotencyConflictException e) {
+                results = commit.split(router.replies().awaitFirst(group, commit.attempt, session, e), e);
+            }
         } catch (MusterException e) {
             throw commit.attempt.failed(e);
         }
+        return commit.decode(results, router.replies().await(commit.thrown(results)));
     }
 
     @Override
     public CompletionStage<BulkResult<@Nullable Object>> commitAsync(List<Bulk.Call> all) {
         Commit commit = new Commit(all);
         try {
-            return group.submitAll(commit.commands(), commit.options()).handle((results, failure) -> {
-                if (failure == null) {
-                    return commit.decode(results);
-                }
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                throw new CompletionException(
-                        cause instanceof MusterException known ? commit.attempt.failed(known) : cause);
-            });
+            return group.submitAll(commit.commands(), commit.options())
+                    .exceptionallyCompose(
+                            failure -> CallRouter.causeOf(failure) instanceof IdempotencyConflictException e
+                                    ? router.replies()
+                                            .first(group, commit.attempt, session, e)
+                                            .thenApply(first -> commit.split(first, e))
+                                    : CompletableFuture.failedFuture(failure))
+                    .exceptionally(failure -> {
+                        Throwable cause = CallRouter.causeOf(failure);
+                        throw new CompletionException(
+                                cause instanceof MusterException known ? commit.attempt.failed(known) : cause);
+                    })
+                    .thenCompose(results -> commit.thrown(results).thenApply(thrown -> commit.decode(results, thrown)));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(commit.attempt.failed(e));
-        }
-    }
-
-    private @Nullable Object open(byte[] result, long index) throws Exception {
-        try {
-            return ResultCodec.open(method, result, index);
-        } catch (Exception | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new ApplicationFailedException(e.getClass().getName(), e.getMessage());
         }
     }
 
@@ -106,15 +119,40 @@ final class BulkCall implements Bulk.Call {
         }
 
         WriteOptions options() {
-            return attempt.options(group, calls.stream().allMatch(call -> call.method.forward()));
+            return attempt.options(
+                    group, calls.stream().allMatch(call -> call.method.forward()), router.secondWrites());
         }
 
-        BulkResult<@Nullable Object> decode(BulkResult<byte[]> encoded) {
+        /** Returns the results of the first call with the key. Another number of writes is still a conflict. */
+        BulkResult<byte[]> split(CommandResult first, IdempotencyConflictException conflict) {
+            try {
+                return BulkFormat.results(first, calls.size());
+            } catch (IllegalStateException e) {
+                throw conflict;
+            }
+        }
+
+        CompletableFuture<RecentFailures.OfEntry> thrown(BulkResult<byte[]> encoded) {
+            int failed = 0;
+            boolean incomplete = false;
+            for (int i = 0; i < calls.size(); i++) {
+                if (encoded.failure(i).isEmpty() && ResultCodec.isFailure(encoded.get(i))) {
+                    failed++;
+                    incomplete |= ResultCodec.isIncomplete(calls.get(i).method, encoded.get(i));
+                }
+            }
+            return failed == 0
+                    ? CompletableFuture.completedFuture(RecentFailures.OfEntry.none())
+                    : router.replies().thrown(group, encoded.index(), failed, incomplete);
+        }
+
+        BulkResult<@Nullable Object> decode(BulkResult<byte[]> encoded, RecentFailures.OfEntry thrown) {
             attempt.answered();
             List<Callable<@Nullable Object>> outcomes = new ArrayList<>();
             for (int i = 0; i < calls.size(); i++) {
                 int position = i;
-                outcomes.add(() -> calls.get(position).open(encoded.get(position), encoded.index()));
+                outcomes.add(() -> router.replies()
+                        .open(calls.get(position).method, encoded.get(position), encoded.index(), thrown));
             }
             return new BulkResult<@Nullable Object>(encoded.index(), outcomes);
         }

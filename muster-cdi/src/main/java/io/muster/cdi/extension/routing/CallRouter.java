@@ -5,12 +5,12 @@ import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.Consistency;
 import io.muster.Group;
+import io.muster.IdempotencyConflictException;
 import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.WriteOptions;
 import io.muster.cdi.Bulk;
-import io.muster.cdi.CallOptions;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.BeanMethod.ReadMethod;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
@@ -26,7 +26,10 @@ import io.muster.cdi.extension.replica.RemoteReads;
 import io.muster.cdi.extension.replica.ReplicaInstances;
 import io.muster.cdi.extension.replica.ReplicaScope;
 import io.muster.cdi.extension.replica.ResultCodec;
+import io.muster.cdi.options.OptionScope;
 import io.muster.cdi.result.ResultForms;
+import io.muster.codec.FailureWrapping;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codes.DeploymentErrors;
@@ -44,11 +47,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +58,6 @@ import org.jspecify.annotations.Nullable;
  * instance under the shared lock. A call from inside a write or read of the same group runs directly.
  */
 public final class CallRouter {
-    /** How long the caller of a failed write waits for its own node to apply it. */
-    private static final Duration LOCAL_APPLY_WAIT = Duration.ofSeconds(2);
-
     private final Object identity;
     private final Supplier<MusterNode> node;
     private final ReplicaInstances instances;
@@ -70,7 +69,10 @@ public final class CallRouter {
     private final Map<Method, ContextUse> contextUses;
     private final @Nullable CallObserver observer;
     private final RequestPropagation requests = new RequestPropagation();
+    private final WriteReplies replies;
+    private final SecondWrites secondWrites;
     private volatile StartupCalls startup = new StartupCalls();
+    private volatile Supplier<Stream<Class<?>>> beanClasses = Stream::empty;
 
     public CallRouter(
             Object identity,
@@ -91,6 +93,22 @@ public final class CallRouter {
                 .orElse(null);
         this.defaults = defaults;
         this.threadBound = threadBound;
+        this.replies =
+                new WriteReplies(node, machines, () -> beanClasses.get().anyMatch(FailureWrapping::isExpectedBy));
+        this.secondWrites = new SecondWrites(node);
+    }
+
+    /** Sets the source of the application's bean classes, any of which may handle the exception of a call. */
+    public void callFrom(Supplier<Stream<Class<?>>> classes) {
+        beanClasses = classes;
+    }
+
+    WriteReplies replies() {
+        return replies;
+    }
+
+    SecondWrites secondWrites() {
+        return secondWrites;
     }
 
     /** Sets the record of the writes that a reset of a test repeats. */
@@ -163,43 +181,56 @@ public final class CallRouter {
         Bulk.Recording bulk = caller.bulk();
         if (bulk != null) {
             byte[] command = encode(call, bean, method, attempt);
-            bulk.accept(new BulkCall(this, group, method, defaults.writeTimeout(), command));
+            bulk.accept(new BulkCall(this, group, caller.session(), method, defaults.writeTimeout(), command));
             return placeholder(call.getMethod().getReturnType(), method);
         }
         if (!method.invoker().isAsync()) {
-            return awaitWrite(call, bean, method, group, attempt);
+            return awaitWrite(call, caller, bean, method, group, attempt);
         }
+        caller.onWrite();
         if (requests.shouldWait(method.invoker().method())) {
             try {
-                return CompletableFuture.completedFuture(awaitWrite(call, bean, method, group, attempt));
+                return CompletableFuture.completedFuture(awaitWrite(call, caller, bean, method, group, attempt));
             } catch (Exception e) {
                 return CompletableFuture.failedFuture(e);
             }
         }
         Executor inRequest = requests.capture();
-        return submit(call, bean, method, group, attempt)
-                .thenCompose(result -> whenCopied(group, method, result))
-                .handleAsync((result, failure) -> later(bean, method, attempt, result, failure), inRequest);
+        CompletableFuture<CommandResult> sent = submit(call, bean, method, group, attempt);
+        if (attempt.keyAlone()) {
+            sent = sent.exceptionallyCompose(failure -> causeOf(failure) instanceof IdempotencyConflictException e
+                    ? replies.first(group, attempt, caller.session(), e)
+                    : CompletableFuture.failedFuture(failure));
+        }
+        return sent.thenCompose(result -> reply(group, method, result))
+                .handleAsync((reply, failure) -> later(method, attempt, reply, failure), inRequest);
     }
 
     private @Nullable Object awaitWrite(
-            InvocationContext call, ReplicatedBean<?> bean, WriteMethod method, Group group, WriteInvocation attempt)
+            InvocationContext call,
+            CallerContext caller,
+            ReplicatedBean<?> bean,
+            WriteMethod method,
+            Group group,
+            WriteInvocation attempt)
             throws Exception {
         CommandResult result = attempt.returned();
-        if (result != null) {
-            return open(bean, method, attempt, result, result.bytes());
-        }
         try {
-            byte[] command = encode(call, bean, method, attempt);
-            result = group.call(command, attempt.options(group, method.forward()));
+            if (result == null) {
+                byte[] command = encode(call, bean, method, attempt);
+                try {
+                    result = group.call(command, attempt.options(group, method.forward(), secondWrites));
+                } catch (IdempotencyConflictException e) {
+                    result = replies.awaitFirst(group, attempt, caller.session(), e);
+                }
+            }
         } catch (MusterException e) {
             throw attempt.failed(e);
         }
         byte[] outcome = result.bytes();
-        if (ResultCodec.isIncomplete(method, outcome)) {
-            awaitCopy(group, result);
-        }
-        return open(bean, method, attempt, result, outcome);
+        RecentFailures.OfEntry thrown =
+                ResultCodec.isFailure(outcome) ? replies.await(thrown(group, method, result, outcome)) : null;
+        return open(method, attempt, new Reply(result, outcome, thrown));
     }
 
     /**
@@ -222,7 +253,7 @@ public final class CallRouter {
         }
         try {
             byte[] command = encode(call, bean, method, attempt);
-            return group.submit(command, attempt.options(group, method.forward()));
+            return group.submit(command, attempt.options(group, method.forward(), secondWrites));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -247,64 +278,44 @@ public final class CallRouter {
         }
     }
 
-    /** Returns the value of a write's result, or throws its exception. {@code outcome} is a copy of its bytes. */
-    private @Nullable Object open(
-            ReplicatedBean<?> bean, WriteMethod method, WriteInvocation attempt, CommandResult result, byte[] outcome)
-            throws Exception {
-        if (method.timed() && !ResultCodec.isFailure(outcome)) {
-            attempt.returnedUnderTimeout(result);
+    /** The result of a write, a copy of its bytes, and the details of its exception if it has failed. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Reply(CommandResult result, byte[] outcome, RecentFailures.@Nullable OfEntry thrown) {}
+
+    /** Returns the value of a write's result, or throws its exception. */
+    private @Nullable Object open(WriteMethod method, WriteInvocation attempt, Reply reply) throws Exception {
+        if (method.timed() && !ResultCodec.isFailure(reply.outcome)) {
+            attempt.returnedUnderTimeout(reply.result);
         } else {
             attempt.answered();
         }
-        try {
-            Throwable whole = ResultCodec.isFailure(outcome)
-                    ? Objects.requireNonNull(machines.get(bean.group())).takeException(method, result.index(), outcome)
-                    : null;
-            if (whole != null) {
-                throw ResultCodec.withResponse(method, outcome, whole);
-            }
-            return ResultCodec.open(method, outcome, result.index());
-        } catch (Exception | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new ApplicationFailedException(e.getClass().getName(), e.getMessage());
-        }
+        return replies.open(method, reply.outcome, reply.result.index(), reply.thrown);
     }
 
-    /**
-     * Returns a future of {@code result}. If the result encodes an exception only in part, the future first waits
-     * briefly until this node has applied the write and so has a full copy.
-     */
-    private static CompletableFuture<CommandResult> whenCopied(Group group, WriteMethod method, CommandResult result) {
-        return ResultCodec.isIncomplete(method, result.bytes())
-                ? group.whenApplied(result.index(), LOCAL_APPLY_WAIT).handle((applied, failure) -> result)
-                : CompletableFuture.completedFuture(result);
+    private CompletableFuture<RecentFailures.OfEntry> thrown(
+            Group group, WriteMethod method, CommandResult result, byte[] outcome) {
+        return replies.thrown(group, result.index(), 1, ResultCodec.isIncomplete(method, outcome));
     }
 
-    private void awaitCopy(Group group, CommandResult result) {
-        try {
-            node.get().host().await(group.whenApplied(result.index(), LOCAL_APPLY_WAIT), LOCAL_APPLY_WAIT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException | MusterException e) {
-            // The write has a result anyway, so the caller gets the exception as that result encodes it.
-            return;
-        }
+    private CompletableFuture<Reply> reply(Group group, WriteMethod method, CommandResult result) {
+        byte[] outcome = result.bytes();
+        return ResultCodec.isFailure(outcome)
+                ? thrown(group, method, result, outcome).thenApply(thrown -> new Reply(result, outcome, thrown))
+                : CompletableFuture.completedFuture(new Reply(result, outcome, null));
+    }
+
+    static @Nullable Throwable causeOf(@Nullable Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private @Nullable Object later(
-            ReplicatedBean<?> bean,
-            WriteMethod method,
-            WriteInvocation attempt,
-            @Nullable CommandResult result,
-            @Nullable Throwable failure) {
-        if (failure != null || result == null) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            WriteMethod method, WriteInvocation attempt, @Nullable Reply reply, @Nullable Throwable failure) {
+        if (failure != null || reply == null) {
+            Throwable cause = causeOf(failure);
             throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
         }
         try {
-            return open(bean, method, attempt, result, result.bytes());
+            return open(method, attempt, reply);
         } catch (Exception e) {
             throw new CompletionException(e);
         }
@@ -341,7 +352,7 @@ public final class CallRouter {
                 instances.behind(bean, call.getTarget()),
                 call.getParameters());
 
-        ReadOptions options = options(method, caller.block());
+        ReadOptions options = options(method, caller.scope());
         Group group = groupOf(bean, caller);
         if (!method.invoker().isAsync()) {
             try {
@@ -367,22 +378,24 @@ public final class CallRouter {
         if (query.contextUse() != ContextUse.CERTAIN
                 && !requests.shouldWait(method.invoker().method())) {
             Executor inRequest = requests.capture();
-            stage.start(node.get().host(), () -> inRequest.execute(read));
+            Runnable task = caller.scope() == null ? read : caller.scope().carry(read);
+            stage.start(node.get().host(), () -> inRequest.execute(task));
         } else {
             read.run();
         }
         return stage;
     }
 
-    /** Returns the method's read options, overridden by the enclosing {@link CallOptions} block. */
-    private ReadOptions options(ReadMethod method, CallOptions.@Nullable Block block) {
+    /** Returns the method's read options, overridden by the enclosing block of {@code CallOptions}. */
+    private ReadOptions options(ReadMethod method, @Nullable OptionScope scope) {
         Duration timeout = method.timeout() == null ? defaults.readTimeout() : method.timeout();
         Consistency level = method.level();
         Duration bound = method.maxStaleness();
-        if (block != null) {
-            timeout = block.timeout().orElse(timeout);
-            level = block.level().orElse(level);
-            bound = block.maxStaleness().orElse(bound);
+        if (scope != null) {
+            OptionScope.Options block = scope.options();
+            timeout = Objects.requireNonNullElse(block.timeout(), timeout);
+            level = Objects.requireNonNullElse(block.level(), level);
+            bound = block.maxStaleness() == null ? bound : block.maxStaleness();
         }
         return level == Consistency.BOUNDED && bound != null
                 ? ReadOptions.bounded(bound, timeout)
@@ -455,15 +468,14 @@ public final class CallRouter {
 
         @Override
         public boolean needsCaller(Answer result) {
-            // Repeat a failed read on the caller's node: the other node lacks the caller's request, and a transferred
-            // exception lacks its cause.
+            // Repeat a failed read on the caller's node: the other node lacks the caller's request.
             return result.thrown() != null;
         }
 
         @Override
         public Answer decode(byte[] result) {
             try {
-                Object value = ResultCodec.open(method, result, 0);
+                Object value = ResultCodec.open(method, result, 0, null, replies.wraps());
                 return new Answer(() -> value, null);
             } catch (Throwable e) {
                 return new Answer(() -> null, e);

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.routing;
 
+import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
@@ -9,11 +10,13 @@ import io.muster.Outcome;
 import io.muster.OverloadedException;
 import io.muster.WriteOptions;
 import io.muster.apply.RefusedIds;
-import io.muster.cdi.CallOptions;
 import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.WriteAnnotations;
+import io.muster.cdi.options.KeyClaim;
+import io.muster.cdi.options.OptionScope;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class WriteInvocation {
     private static final String NAME = "io.muster.cdi.attempt";
 
-    private final CallOptions.@Nullable Block block;
+    private final @Nullable KeyClaim claim;
+    private final boolean inner;
+    private final boolean keyAlone;
     private final String write;
     private final Duration timeout;
     private volatile @Nullable CommandId id;
@@ -36,18 +41,22 @@ public final class WriteInvocation {
     private volatile @Nullable CommandResult returned;
     /** Whether an attempt may have reached the log. No later failure is then definite. */
     private volatile boolean ambiguous;
-    /** Whether this write has claimed the idempotency key and the command id of the options block. */
-    private volatile boolean holds;
+    /** What this write has taken of the key or the command id of the options block, or null. */
+    private volatile KeyClaim.@Nullable Share share;
     /** Whether an attempt is in progress. */
     private volatile boolean open;
     /** Whether attempts overlapped, as after an asynchronous timeout. No failure is then definite. */
     private volatile boolean overlapped;
 
-    private WriteInvocation(CallOptions.@Nullable Block block, String write, Duration timeout) {
-        this.block = block;
+    private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback) {
+        this.claim = scope == null ? null : scope.claim();
+        this.inner = scope != null && scope.inner();
+        this.keyAlone = scope != null && scope.keyAlone();
         this.write = write;
-        this.timeout = timeout;
-        this.id = block == null ? null : block.id().orElse(null);
+        this.timeout = scope == null
+                ? fallback
+                : Objects.requireNonNullElse(scope.options().timeout(), fallback);
+        this.id = claim == null ? null : claim.id(claim.next(inner));
         // A caller that supplies an id may have used it before.
         this.ambiguous = id != null;
     }
@@ -55,27 +64,21 @@ public final class WriteInvocation {
     /** Begins an attempt of the logical call that an invocation belongs to. */
     static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback) {
         if (!caller.intercepted()) {
-            return create(caller.block(), method, fallback);
+            return create(caller.scope(), method, fallback);
         }
         WriteInvocation attempt = (WriteInvocation)
-                call.getContextData().computeIfAbsent(NAME, name -> create(caller.block(), method, fallback));
+                call.getContextData().computeIfAbsent(NAME, name -> create(caller.scope(), method, fallback));
         attempt.begin();
         return attempt;
     }
 
-    private static WriteInvocation create(CallOptions.@Nullable Block block, WriteMethod method, Duration fallback) {
-        Duration own = method.timeout() == null ? fallback : method.timeout();
-        return new WriteInvocation(
-                block, method.where(), block == null ? own : block.timeout().orElse(own));
+    private static WriteInvocation create(@Nullable OptionScope scope, WriteMethod method, Duration fallback) {
+        return new WriteInvocation(scope, method.where(), method.timeout() == null ? fallback : method.timeout());
     }
 
     /** Begins the commit of a bulk write, with the options of the calling thread. */
     static WriteInvocation ofBulk(Duration fallback) {
-        CallOptions.Block block = CallOptions.current().orElse(null);
-        return new WriteInvocation(
-                block,
-                "Bulk.commit()",
-                block == null ? fallback : block.timeout().orElse(fallback));
+        return new WriteInvocation(OptionScope.current(), "Bulk.commit()", fallback);
     }
 
     private synchronized void begin() {
@@ -95,7 +98,7 @@ public final class WriteInvocation {
             return earlier.failed(failure);
         }
         return WriteAnnotations.isWrite(call.getMethod())
-                ? new WriteInvocation(caller.block(), "", Duration.ZERO).failed(failure)
+                ? new WriteInvocation(caller.scope(), "", Duration.ZERO).failed(failure)
                 : failure;
     }
 
@@ -110,10 +113,9 @@ public final class WriteInvocation {
      *
      * @throws IllegalStateException if another write has claimed the block's idempotency key and command id
      */
-    WriteOptions options(Group group, boolean forward) {
-        if (block != null && !holds) {
-            block.take(write);
-            holds = true;
+    WriteOptions options(Group group, boolean forward, SecondWrites secondWrites) {
+        if (claim != null && share == null) {
+            share = secondWrites.take(claim, write, inner);
         }
         CommandId known = id;
         if (known == null) {
@@ -127,7 +129,13 @@ public final class WriteInvocation {
     /** Returns the idempotency key of the call, or null. */
     @Nullable
     String key() {
-        return block == null ? null : block.key().orElse(null);
+        KeyClaim.Share taken = share;
+        return claim == null ? null : claim.key(taken == null ? claim.next(inner) : taken);
+    }
+
+    /** Returns whether a conflict of the key gives way to the result of the first call. */
+    boolean keyAlone() {
+        return keyAlone;
     }
 
     /** Records a result that an enclosing timeout may discard as late. A retry then gets this result. */
@@ -161,18 +169,21 @@ public final class WriteInvocation {
     MusterException failed(MusterException failure) {
         // Adopt the id that was used: the node assigns a new one if the session expired before the call was sent.
         failure.commandId().ifPresent(used -> id = used);
-        if (block != null && holds) {
-            holds = false;
-            block.giveBack();
+        KeyClaim.Share taken = share;
+        if (claim != null && taken != null) {
+            share = null;
+            claim.giveBack(taken, inner);
         }
         if (failure.outcome() == Outcome.UNKNOWN) {
             ambiguous = true;
         }
         open = false;
         if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
+            // An HTTP response shows this message, so it repeats no text that may quote the application.
+            boolean ofCluster = failure.retryable() && !(failure instanceof ApplyHaltedException);
             return new CommandTimeoutException(
                     "an earlier attempt of this call may be in the log; the last attempt failed with: "
-                            + failure.getMessage(),
+                            + (ofCluster ? failure.getMessage() : failure.code()),
                     id);
         }
         return failure instanceof OverloadedException refusal ? withoutId(refusal) : failure;

@@ -7,6 +7,7 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.CallChain.Site;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.codes.DeploymentWarnings;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -16,10 +17,13 @@ import jakarta.enterprise.event.ObservesAsync;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +70,7 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
         String callee = call.effect().where();
         BiConsumer<String, String> warn = (code, text) -> problems.report(
                 Severity.WARNING, code, where, text, flow.sites().place(call.site()), code + where);
-        boolean repeatable = call.effect().write() && !hasKey(flow, call.site());
+        boolean repeatable = call.effect().write() && !hasKey(flow, call.site().path());
         if (repeatable && runsAtStart(type, method)) {
             String advice = isPeriodic(flow, call.site()) ? TIMER : " at startup" + SEED;
             problems.report(
@@ -85,6 +89,19 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
                             + " @Retry and @Timeout to the write, or call it inside CallOptions.key(key) with a key"
                             + " that is a parameter of this method" + Remedies.ACCEPT);
         }
+        if (call.effect().write()) {
+            List<Site> path = call.site().path();
+            // A key around the whole pipeline is gone when a later attempt begins on another thread.
+            IntStream.range(0, path.size() - 1)
+                    .filter(at -> !hasKey(flow, path.subList(at + 1, path.size())))
+                    .filter(at -> isResubscribed(flow, path.get(at)) || isSecondAttempt(flow, path.get(at), call))
+                    .findFirst()
+                    .ifPresent(at -> warn.accept(
+                            DeploymentWarnings.RETRIED_WRITE,
+                            "repeats the write " + callee + " after a failure of its pipeline. Each attempt is a new"
+                                    + " write, so one request can be applied several times. Put CallOptions.key(key)"
+                                    + " around the write itself, with the same key in each attempt" + Remedies.ACCEPT));
+        }
         if (isCached()) {
             warn.accept(DeploymentWarnings.CACHED_READ, "caches the result of " + callee + STALE);
         }
@@ -95,6 +112,34 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
                             + ", which can fail without a quorum, so the surviving nodes would be restarted. Replace"
                             + " @Liveness by @Readiness" + Remedies.ACCEPT);
         }
+    }
+
+    /** Returns whether a step is an operator of Mutiny whose callback a later {@code retry()} runs again. */
+    private static boolean isResubscribed(DataFlow flow, Site step) {
+        Set<HeapObject> pipeline = new HashSet<>();
+        for (JdkModel.Call operator : flow.trace().operators) {
+            boolean follows = Stream.concat(Stream.of(operator.receiver()), operator.arguments().stream())
+                    .anyMatch(each -> !Collections.disjoint(pipeline, each.objects()));
+            if (follows && operator.name().equals("retry")) {
+                return true;
+            }
+            if (operator.context().site().equals(step)
+                    || (follows && !operator.name().startsWith("memoize"))) {
+                pipeline.addAll(operator.context().allocate().objects());
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a step handles a failure by calling a write that the method has already called. */
+    private static boolean isSecondAttempt(DataFlow flow, Site step, Trace.Call call) {
+        ClassFile.Use use = flow.sites().around(step).get(step.index()).use();
+        return use != null
+                && use.name().matches("exceptionallyCompose(Async)?|recoverWithUni")
+                && flow.trace().calls.stream()
+                        .anyMatch(first -> first.effect().equals(call.effect())
+                                && !first.site().path().contains(step)
+                                && flow.sites().precedes(first.site(), call.site()));
     }
 
     /** Returns whether a call is in a task that a scheduler repeats. */
@@ -115,8 +160,8 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
     }
 
     /** Returns whether a call is inside a block of {@link CallOptions}, in a method that sets an idempotency key. */
-    private static boolean hasKey(DataFlow flow, Site call) {
-        return call.path().stream().anyMatch(step -> {
+    private static boolean hasKey(DataFlow flow, List<Site> path) {
+        return path.stream().anyMatch(step -> {
             List<Instruction> code = flow.sites().around(step);
             // A key from a clock or from randomness differs at each attempt.
             boolean draws = code.stream()

@@ -172,7 +172,7 @@ final class DirectCalls {
                     failure,
                     entity.secrets(method, arguments));
         }
-        return new DirectResponse.Threw(method.encodeFailure(failure));
+        return new DirectResponse.Threw(method.encodeFailureWithDetails(failure));
     }
 
     private DirectResponse begin(Activation entity, RpcMethod method, DirectRequest.Invoke request) throws Exception {

@@ -87,7 +87,9 @@ final class DirectClient {
         return switch (response) {
             case DirectResponse.Returned returned -> target.method().decodeResult(returned.value());
             case DirectResponse.Page page -> new Pages(target, page).stream();
-            case DirectResponse.Threw threw -> throw target.method().decodeFailure(threw.failure());
+            case DirectResponse.Threw threw ->
+                throw target.method()
+                        .decodeFailure(threw.failure(), shards.node().config());
             case DirectResponse.MailboxFull full ->
                 throw new MailboxFullException(target.address().toString());
             case DirectResponse.NotKnown unknown ->
@@ -195,7 +197,8 @@ final class DirectClient {
                 next = 0;
                 DirectResponse response = send(target.node(), target.address(), request, target.timeout());
                 if (response instanceof DirectResponse.Threw threw) {
-                    Throwable thrown = target.method().decodeFailure(threw.failure());
+                    Throwable thrown = target.method()
+                            .decodeFailure(threw.failure(), shards.node().config());
                     throw thrown instanceof RuntimeException unchecked
                             ? unchecked
                             : new UndeclaredThrowableException(thrown);

@@ -1,12 +1,12 @@
 package io.muster.service.entity.internal;
 
-import io.muster.ApplicationFailedException;
 import io.muster.CommandRejectedException;
+import io.muster.MusterConfig;
 import io.muster.codec.ArgumentsCodec;
-import io.muster.codec.Failure;
+import io.muster.codec.CallerFailures;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.FailureWrapping;
 import io.muster.codec.TypeCodec;
-import io.muster.codec.UnknownFailure;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.service.entity.Rpc;
@@ -16,6 +16,7 @@ import io.muster.service.internal.UserFailures;
 import io.muster.service.internal.builds.Builds;
 import io.muster.service.internal.builds.StoredPlace;
 import io.muster.service.internal.builds.Unreadable;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -119,10 +120,17 @@ record RpcMethod(
         }
     }
 
-    Throwable decodeFailure(Bytes bytes) {
-        return switch (failures.decode(bytes.array())) {
-            case Failure.Rebuilt rebuilt -> rebuilt.exception();
-            case UnknownFailure unknown -> new ApplicationFailedException(unknown.className(), unknown.message());
-        };
+    /** Encodes an exception with its stack trace and causes, for a reply that is not stored. */
+    Bytes encodeFailureWithDetails(Throwable thrown) {
+        return Bytes.of(failures.withDetails(encodeFailure(thrown).array(), thrown, Activation.class));
+    }
+
+    Throwable decodeFailure(Bytes bytes, MusterConfig config) {
+        // An Error has been wrapped by reflection, and the caller's proxy could not throw that checked exception.
+        boolean ofError =
+                FailureCodec.summary(bytes.array()).className().equals(InvocationTargetException.class.getName());
+        return new CallerFailures(
+                        failures, method.getDeclaringClass(), true, ofError ? () -> true : FailureWrapping.of(config))
+                .open(bytes.array(), null);
     }
 }

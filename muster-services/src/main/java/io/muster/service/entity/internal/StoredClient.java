@@ -220,7 +220,7 @@ final class StoredClient {
         }
     }
 
-    private static @Nullable Object result(Object found, Inboxes.Receipt receipt, RpcMethod method) throws Throwable {
+    private @Nullable Object result(Object found, Inboxes.Receipt receipt, RpcMethod method) throws Throwable {
         if (found instanceof Inboxes.Message dead) {
             throw new DeadLetterException(dead.id(), dead.failure());
         }
@@ -233,7 +233,7 @@ final class StoredClient {
         }
         return switch (reply.kind()) {
             case RETURNED -> method.decodeResult(reply.body());
-            case THREW -> throw method.decodeFailure(reply.body());
+            case THREW -> throw method.decodeFailure(reply.body(), shards.node().config());
             case DROPPED ->
                 throw new ServiceException(
                         ServiceCodes.CALL_CANCELLED,

@@ -102,13 +102,7 @@ public final class Probes {
     private static Map<String, Object> check(String name, Optional<String> problem) {
         return problem.isEmpty()
                 ? Map.of("name", name, "status", "UP")
-                : Map.of(
-                        "name",
-                        name,
-                        "status",
-                        "DOWN",
-                        "data",
-                        Map.of("reason", Redaction.withoutPaths(problem.get())));
+                : Map.of("name", name, "status", "DOWN", "data", Map.of("reason", Redaction.forAnyone(problem.get())));
     }
 
     private static ApiResponse report(List<Map<String, Object>> checks) {

@@ -6,6 +6,7 @@ import io.muster.Group;
 import io.muster.MusterNode;
 import io.muster.apply.ForwardingApplyContext;
 import io.muster.apply.WorkSource;
+import io.muster.codec.RecentFailures;
 import io.muster.codec.view.StateObject;
 import io.muster.codes.ServiceCodes;
 import io.muster.inspect.Inspectable;
@@ -53,7 +54,8 @@ public final class ChangeSource
                 ApplicationBuild.Provider,
                 Inspectable,
                 Rewindable,
-                WorkSource {
+                WorkSource,
+                RecentFailures.Provider {
 
     private static final int WITH_OUTBOX = 0xC1;
 
@@ -94,6 +96,11 @@ public final class ChangeSource
     @Override
     public @Nullable ApplicationBuild applicationBuild() {
         return ApplicationBuild.of(handler);
+    }
+
+    @Override
+    public @Nullable RecentFailures recentFailures() {
+        return RecentFailures.of(handler);
     }
 
     EventOutbox outbox() {

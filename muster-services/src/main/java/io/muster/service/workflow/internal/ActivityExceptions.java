@@ -3,6 +3,7 @@ package io.muster.service.workflow.internal;
 import io.muster.bytecode.Classes;
 import io.muster.codec.Failure;
 import io.muster.codec.FailureCodec;
+import io.muster.codec.JdkFailures;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.service.internal.Bytes;
@@ -126,6 +127,10 @@ final class ActivityExceptions {
                 var constructor = SQLException.class.getConstructor(String.class, String.class, int.class);
                 return (Exception) FailureCodec.construct(
                         type, constructor, fault.message(), fields.sqlState(), fields.errorCode());
+            }
+            if (copy == null && Classes.isOfJdk(type)) {
+                // Such a class may compose its message from fields, which only its constructors can set.
+                copy = (Exception) new JdkFailures(fault.message(), Map.of(), null, owner).create(type);
             }
             return copy != null
                     ? copy

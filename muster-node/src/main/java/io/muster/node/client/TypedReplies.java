@@ -1,0 +1,79 @@
+package io.muster.node.client;
+
+import io.muster.BulkResult;
+import io.muster.CommandResult;
+import io.muster.Host;
+import io.muster.MusterConfig;
+import io.muster.Requests;
+import io.muster.apply.TypedStateMachine;
+import io.muster.apply.WriteLookup;
+import io.muster.codec.FailureWrapping;
+import io.muster.codec.RecentFailures;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the results of a group's typed state machine, and finds the details of its exceptions. Thread-safe. */
+public final class TypedReplies {
+    private final GroupHandle group;
+    private final Host host;
+    private final BooleanSupplier wraps;
+
+    /** The decision for a future. Its dependents are on no stack, so any of them may expect the wrapper. */
+    private final BooleanSupplier wrapsLater;
+
+    private volatile @Nullable Requests requests;
+
+    TypedReplies(GroupHandle group, Host host, MusterConfig config) {
+        this.group = group;
+        this.host = host;
+        this.wraps = FailureWrapping.of(config);
+        this.wrapsLater = FailureWrapping.of(config, () -> true);
+    }
+
+    /** Sets the way to the leader, for the exceptions that this node's replica has not seen. */
+    public void askWith(Requests others) {
+        requests = others;
+    }
+
+    BooleanSupplier wraps() {
+        return wraps;
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // the result type is known to the caller
+    <R extends @Nullable Object> R open(CommandResult result) {
+        byte[] outcome = result.bytes();
+        return group.typed()
+                .result(outcome, TypedStateMachine.isFailure(outcome) ? await(result.index(), 1) : null, wraps);
+    }
+
+    <R extends @Nullable Object> CompletableFuture<R> openLater(CommandResult result) {
+        byte[] outcome = result.bytes();
+        return TypedStateMachine.isFailure(outcome)
+                ? find(result.index(), 1).thenApply(thrown -> group.typed().<R>result(outcome, thrown, wrapsLater))
+                : CompletableFuture.completedFuture(group.typed().<R>result(outcome, null, wrapsLater));
+    }
+
+    <R extends @Nullable Object> BulkResult<R> openAll(BulkResult<byte[]> encoded) {
+        int failed = (int) IntStream.range(0, encoded.size())
+                .filter(at -> encoded.failure(at).isEmpty() && TypedStateMachine.isFailure(encoded.get(at)))
+                .count();
+        RecentFailures.OfEntry thrown = failed > 0 ? await(encoded.index(), failed) : null;
+        List<Callable<R>> outcomes = IntStream.range(0, encoded.size())
+                .<Callable<R>>mapToObj(at -> () -> group.typed().<R>result(encoded.get(at), thrown, wraps))
+                .toList();
+        return new BulkResult<>(encoded.index(), outcomes);
+    }
+
+    private CompletableFuture<RecentFailures.OfEntry> find(long index, int count) {
+        return new WriteLookup(group, requests, group.typed().recentFailures())
+                .failures(index, count, WriteLookup.SHORT_WAIT);
+    }
+
+    private RecentFailures.OfEntry await(long index, int count) {
+        return WriteLookup.await(host, find(index, count), RecentFailures.OfEntry.none());
+    }
+}
