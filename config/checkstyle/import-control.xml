@@ -410,6 +410,7 @@
     <!-- Starts the containers of @MusterTest through their standard API. -->
     <subpackage name="host">
       <allow pkg="jakarta.enterprise"/>
+      <allow class="jakarta.inject.Inject"/>
       <allow pkg="org.eclipse.microprofile.config"/>
     </subpackage>
   </subpackage>

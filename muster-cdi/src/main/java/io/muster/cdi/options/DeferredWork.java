@@ -57,7 +57,7 @@ public final class DeferredWork {
                     "subscribeAsCompletionStage",
                     Class.forName("io.smallrye.mutiny.Context", false, uni.getClassLoader()));
             Function<Object, Object> deferred = context -> {
-                Supplier<Object> start =
+                Supplier<CompletableFuture<?>> start =
                         () -> run(scope, claim, () -> (CompletableFuture<?>) invoke(subscribe, work, context));
                 return invoke(ofStage, factory, start);
             };

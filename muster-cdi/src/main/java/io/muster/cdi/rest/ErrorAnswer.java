@@ -64,6 +64,7 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
     static boolean isHidden(MusterException failure) {
         return HttpStatus.of(failure) == SERVER_ERROR
                 || failure.getCause() != null
+                || failure.getSuppressed().length > 0
                 || QUOTING.contains(failure.code())
                 || (failure instanceof CommandRejectedException rejected
                         && rejected.reason() == CommandRejectedException.Reason.NOT_ENCODABLE);

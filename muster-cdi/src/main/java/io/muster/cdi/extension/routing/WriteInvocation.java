@@ -1,6 +1,5 @@
 package io.muster.cdi.extension.routing;
 
-import io.muster.ApplyHaltedException;
 import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
@@ -179,12 +178,13 @@ public final class WriteInvocation {
         }
         open = false;
         if (failure.outcome() == Outcome.DEFINITE && (ambiguous || overlapped)) {
-            // An HTTP response shows this message, so it repeats no text that may quote the application.
-            boolean ofCluster = failure.retryable() && !(failure instanceof ApplyHaltedException);
-            return new CommandTimeoutException(
+            MusterException unknown = new CommandTimeoutException(
                     "an earlier attempt of this call may be in the log; the last attempt failed with: "
-                            + (ofCluster ? failure.getMessage() : failure.code()),
+                            + failure.getMessage(),
                     id);
+            // Not the cause, because code that looks for a root cause would take its outcome for that of the call.
+            unknown.addSuppressed(failure);
+            return unknown;
         }
         return failure instanceof OverloadedException refusal ? withoutId(refusal) : failure;
     }
