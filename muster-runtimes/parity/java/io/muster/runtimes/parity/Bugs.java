@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 final class Bugs {
     private Bugs() {}
 
+    @SuppressWarnings("FormatString") // one of the bugs
     static int run(int bug, Object name) {
         return switch (bug) {
             case 0 -> new TreeMap<String, Integer>().get("opera");

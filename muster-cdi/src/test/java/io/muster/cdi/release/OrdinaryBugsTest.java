@@ -73,6 +73,7 @@ class OrdinaryBugsTest {
             return price(bug);
         }
 
+        @SuppressWarnings({"AlwaysThrows", "InvalidPatternSyntax", "FormatString"}) // the bugs under test
         private int price(int bug) {
             Object text = "31.01.1980";
             return switch (bug) {

@@ -85,6 +85,7 @@ class BugsInWorkTest {
         }
 
         @Activity(retries = 0)
+        @SuppressWarnings("FormatString") // the bug under test
         String format(String value) {
             return String.format(Locale.ROOT, "%d", (Object) value);
         }
