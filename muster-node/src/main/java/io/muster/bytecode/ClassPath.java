@@ -30,6 +30,17 @@ final class ClassPath {
     private static final Pattern FILE_URL = Pattern.compile(
             "(?:jar:|wsjar:|war:)*(?:file|vfs|nested):(?://(?:localhost)?(?=/))?(.*?)(?:(?:[!*]/|/!).*)?");
 
+    /**
+     * The locations of the classes that Quarkus has rewritten in memory, as it does for each caller of its {@code Log}.
+     * Such a class has no code source, but its original file is still in the directory of its package.
+     */
+    private static final ClassValue<String> ORIGINS = new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+            return servedFrom(type).startsWith("quarkus:") ? origin(type) : "";
+        }
+    };
+
     private final Set<Path> locations = new LinkedHashSet<>();
     private final Set<String> virtual = new LinkedHashSet<>();
     private boolean complete = true;
@@ -71,10 +82,37 @@ final class ClassPath {
     /** Returns the URL of the jar or directory of a class, or an empty string if it is unknown. */
     static String codeSource(Class<?> type) {
         String url = declaredSource(type);
+        if (url.isEmpty()) {
+            return ORIGINS.get(type);
+        }
         // Payara names the class file itself.
         return url.endsWith("/" + fileName(type))
                 ? url.substring(0, url.length() - fileName(type).length())
                 : url;
+    }
+
+    private static String origin(Class<?> type) {
+        String folder = type.getPackageName().replace('.', '/');
+        try {
+            for (URL url : Collections.list(type.getClassLoader().getResources(folder))) {
+                String root = url.toString().replaceFirst("/?" + Pattern.quote(folder) + "/?$", "/");
+                if (path(root) != null && exists(root + fileName(type))) {
+                    return root.replaceFirst("^jar:(.*)!/$", "$1");
+                }
+            }
+        } catch (IOException unreadable) {
+            // The location stays unknown.
+        }
+        return "";
+    }
+
+    private static boolean exists(String url) {
+        try {
+            UnlistedFiles.open(URI.create(url).toURL()).close();
+            return true;
+        } catch (IOException | IllegalArgumentException absent) {
+            return false;
+        }
     }
 
     /** Returns the location in a class's protection domain, on which {@link FormerRules} depend. */
