@@ -13,6 +13,10 @@ import java.lang.annotation.Target;
  *
  * <p>It also acknowledges every other warning that names the annotated class or member.
  *
+ * <p>Begin the reason with the codes of the reviewed problems, as in {@code "MUSTER-1122: the time is only logged"}.
+ * Under {@code muster.checks.determinism=strict-2}, the annotation covers only those. Otherwise it covers all, and the
+ * deployment logs each error that it covers without naming it.
+ *
  * <p>The annotation only silences the check. A write must still have the same effect on every replica.
  */
 @Documented
@@ -20,6 +24,6 @@ import java.lang.annotation.Target;
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR, ElementType.TYPE, ElementType.FIELD, ElementType.PARAMETER})
 public @interface DeterminismReviewed {
 
-    /** Why the code is safe. With a blank reason the annotation has no effect. */
+    /** The codes of the problems, and why the code is safe. With a blank reason the annotation has no effect. */
     String value();
 }

@@ -24,8 +24,14 @@ record DeploymentProblem(String code, Severity severity, String where, String wh
         return ORDER.compare(this, other);
     }
 
+    DeploymentProblem with(Severity other, String text) {
+        return new DeploymentProblem(code, other, where, text, place, cause);
+    }
+
+    /** Returns the message. A review that it proposes names the code. */
     @Override
     public String toString() {
-        return code + " " + where + ": " + what + (place.isEmpty() ? "" : " (" + place + ")");
+        return code + " " + where + ": " + what.replace("(\"why\")", "(\"" + code + ": why\")")
+                + (place.isEmpty() ? "" : " (" + place + ")");
     }
 }

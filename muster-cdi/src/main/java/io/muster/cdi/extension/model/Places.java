@@ -3,7 +3,6 @@ package io.muster.cdi.extension.model;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.cdi.DeterminismReviewed;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
@@ -38,32 +37,27 @@ public final class Places {
         return List.copyOf(classes);
     }
 
-    /** Returns whether a declaration has {@link DeterminismReviewed} with a reason. */
-    public static boolean isReviewed(@Nullable AnnotatedElement element) {
-        DeterminismReviewed review = element == null ? null : element.getAnnotation(DeterminismReviewed.class);
-        return review != null && !review.value().isBlank();
-    }
-
     /** Returns a place such as {@code Stock.java:12}. It omits what the class file lacks. */
     public static String of(ClassFile file, int line) {
         return line == 0 || file.source().isEmpty() ? file.source() : file.source() + ":" + line;
     }
 
     /** Returns whether every declaration that a name can mean is reviewed, by itself or by its class. */
-    boolean isAcknowledged(String where) {
+    boolean isAcknowledged(String where, Reviews reviews) {
         List<Declaration> found = find(where);
         return !found.isEmpty()
-                && found.stream().allMatch(each -> isReviewedClass(each.type()) || isReviewed(each.element()));
+                && found.stream()
+                        .allMatch(each -> isReviewedClass(each.type(), reviews) || reviews.covers(each.element()));
     }
 
     /** A superclass may belong to a library, so a review of all its known subclasses counts too. */
-    private boolean isReviewedClass(Class<?> type) {
+    private boolean isReviewedClass(Class<?> type, Reviews reviews) {
         List<Class<?>> subclasses =
                 classes.stream().filter(each -> each.getSuperclass() == type).toList();
-        return isReviewed(type)
+        return reviews.covers(type)
                 || (Modifier.isAbstract(type.getModifiers())
                         && !subclasses.isEmpty()
-                        && subclasses.stream().allMatch(this::isReviewedClass));
+                        && subclasses.stream().allMatch(each -> isReviewedClass(each, reviews)));
     }
 
     /** Returns whether a name means a class of the application, or a member of one. */

@@ -5,6 +5,7 @@ import io.muster.MusterConfig;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -14,6 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Collects deployment problems so that they are reported together, in a stable order. Problems with one cause become
@@ -34,17 +38,81 @@ public final class Problems {
             DeploymentErrors.OPEN_TYPE,
             DeploymentErrors.NO_VALUE_CONSTRUCTOR);
 
-    private final TreeSet<DeploymentProblem> found = new TreeSet<>();
-    private final Places places = new Places();
-    private boolean strict;
+    /** The warnings that can neither fork nor lose data. */
+    private static final Set<String> HARMLESS = Set.of(
+            DeploymentWarnings.ASYNCHRONOUS_WRITE,
+            DeploymentWarnings.UNCOMMON_EXCEPTION,
+            DeploymentWarnings.THROW_AFTER_CHANGE,
+            DeploymentWarnings.LIVENESS_NEEDS_QUORUM,
+            DeploymentWarnings.EXCEPTION_NOT_WHOLE,
+            DeploymentWarnings.ARGUMENT_NOT_SENDABLE,
+            DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
+            DeploymentWarnings.JPA_ENTITY);
 
-    /** Lets each problem in the application's classes stop the deployment, unless it is acknowledged. */
-    public void failOnWarnings() {
-        strict = true;
-        List<DeploymentProblem> earlier = List.copyOf(found);
+    private static final Set<Severity> WARNINGS = Set.of(Severity.ADVICE, Severity.WARNING_2, Severity.WARNING);
+
+    private final TreeSet<DeploymentProblem> found = new TreeSet<>();
+
+    /** The errors that a review hides without naming them. */
+    private final TreeSet<DeploymentProblem> hidden = new TreeSet<>();
+
+    private final Places places;
+
+    /** The mildest severity that stops the deployment, if the problem is in the application's classes. */
+    private Severity failing = Severity.ERROR;
+
+    /** Whether a review covers only the problems that it names. */
+    private boolean exactReviews;
+
+    public Problems() {
+        this(new Places());
+    }
+
+    private Problems(Places places) {
+        this.places = places;
+    }
+
+    /** Applies the strictness of a configuration, also to the problems so far. */
+    public void configure(MusterConfig config) {
+        exactReviews = CdiKeys.isStrict2(config);
+        if (CdiKeys.isStrict(config)) {
+            failing = exactReviews ? Severity.WARNING_2 : Severity.WARNING;
+        }
+        List<DeploymentProblem> earlier =
+                Stream.concat(found.stream(), hidden.stream()).toList();
         found.clear();
-        earlier.forEach(
-                each -> report(each.severity(), each.code(), each.where(), each.what(), each.place(), each.cause()));
+        hidden.clear();
+        earlier.forEach(this::add);
+    }
+
+    /** Returns a copy for another run of a check. It raises no severity, and accepts only exact reviews. */
+    Problems trial() {
+        Problems trial = new Problems(places);
+        trial.found.addAll(found);
+        trial.exactReviews = true;
+        return trial;
+    }
+
+    /** Returns the codes of the problems that only a trial has found, and that a review may not hide in silence. */
+    Set<String> hiddenCodes(Problems trial) {
+        return onlyIn(trial).map(DeploymentProblem::code).collect(Collectors.toSet());
+    }
+
+    /** Adds those problems, if they have one of some codes. */
+    void addHidden(Problems trial, Collection<String> codes) {
+        onlyIn(trial)
+                .filter(each -> codes.contains(each.code()))
+                .toList()
+                .forEach(exactReviews ? this::add : hidden::add);
+    }
+
+    private Stream<DeploymentProblem> onlyIn(Problems trial) {
+        Function<DeploymentProblem, List<String>> key =
+                each -> List.of(each.code(), each.where(), each.place(), each.cause());
+        Set<List<String>> known = found.stream().map(key).collect(Collectors.toSet());
+        return trial.found.stream()
+                .filter(each -> exactReviews || !WARNINGS.contains(each.severity()))
+                .filter(each -> !known.contains(key.apply(each)));
     }
 
     /** Returns the classes of the application. Add a class before its problems, so that they get their lines. */
@@ -82,17 +150,26 @@ public final class Problems {
      * @param cause a text that is equal for the problems that one change fixes
      */
     public void report(Severity severity, String code, String where, String what, String place, String cause) {
-        if (severity == Severity.ERROR || !places.isAcknowledged(where)) {
-            // A warning about a property or about the role of this node is no mistake in the code.
-            boolean fails =
-                    strict && places.isKnown(where) && !code.equals(DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT);
-            found.add(new DeploymentProblem(
-                    code,
-                    fails ? Severity.ERROR : severity,
-                    where,
-                    what,
-                    place.isEmpty() ? places.locate(where) : place,
-                    cause));
+        add(new DeploymentProblem(
+                code,
+                severity == Severity.WARNING && HARMLESS.contains(code) ? Severity.ADVICE : severity,
+                where,
+                what,
+                place.isEmpty() ? places.locate(where) : place,
+                cause));
+    }
+
+    private void add(DeploymentProblem problem) {
+        String where = problem.where();
+        if (problem.severity() == Severity.ERROR) {
+            found.add(problem);
+        } else if (!places.isAcknowledged(where, exactReviews ? Reviews.naming(problem.code()) : Reviews.ALL)) {
+            // A warning about a property is no mistake in the code.
+            boolean fails = problem.severity().compareTo(failing) >= 0 && places.isKnown(where);
+            found.add(fails ? problem.with(Severity.ERROR, problem.what()) : problem);
+        } else if (problem.severity() == Severity.HAZARD
+                && !places.isAcknowledged(where, Reviews.naming(problem.code()))) {
+            hidden.add(problem);
         }
     }
 
@@ -114,7 +191,17 @@ public final class Problems {
     }
 
     public List<String> warnings() {
-        return entries(Set.of(Severity.WARNING));
+        return entries(found, WARNINGS);
+    }
+
+    /** Returns what the deployment logs: the warnings, and the errors that a review hides without naming them. */
+    public List<String> logged() {
+        return Stream.concat(
+                        warnings().stream(),
+                        entries(hidden, Set.of(Severity.HAZARD, Severity.ERROR)).stream()
+                                .map(each ->
+                                        each + ". A @DeterminismReviewed hides this error without naming its number"))
+                .toList();
     }
 
     /** Returns the problems of one severity, without merging those of one cause. */
@@ -127,19 +214,19 @@ public final class Problems {
 
     /** Returns the problems that stop a deployment unless the cluster runs them already. */
     public List<String> hazards() {
-        return entries(Set.of(Severity.HAZARD));
+        return entries(found, Set.of(Severity.HAZARD));
     }
 
     /** Returns the exception that lists all errors and hazards, or empty if there is no error. */
     public Optional<DeploymentRejectedException> rejection() {
         return found.stream().anyMatch(problem -> problem.severity() == Severity.ERROR)
-                ? Optional.of(new DeploymentRejectedException(entries(Set.of(Severity.ERROR, Severity.HAZARD))))
+                ? Optional.of(new DeploymentRejectedException(entries(found, Set.of(Severity.ERROR, Severity.HAZARD))))
                 : Optional.empty();
     }
 
-    private List<String> entries(Set<Severity> wanted) {
+    private List<String> entries(Set<DeploymentProblem> all, Set<Severity> wanted) {
         Map<String, List<DeploymentProblem>> byCause = new LinkedHashMap<>();
-        found.forEach(problem -> byCause.computeIfAbsent(problem.cause(), cause -> new ArrayList<>())
+        all.forEach(problem -> byCause.computeIfAbsent(problem.cause(), cause -> new ArrayList<>())
                 .add(problem));
         List<String> entries = new ArrayList<>();
         for (List<DeploymentProblem> same : byCause.values()) {

@@ -4,8 +4,8 @@ import io.muster.Preset;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
-import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codec.msgpack.NotEncodableException;
 import io.muster.codec.state.StateField;
@@ -48,7 +48,8 @@ public final class CallObserver {
     private final Map<String, AtomicLong> budgets = new ConcurrentHashMap<>();
     private final Map<String, String> findings = new ConcurrentSkipListMap<>();
     private final Queue<String> unthrown = new ConcurrentLinkedQueue<>();
-    private final CopyObserver copies = new CopyObserver(message -> add(message, message));
+    private final CopyObserver copies;
+    private final Reviews reviews;
 
     /** The writes whose last checked result was a stored object. */
     private final Set<String> returnStored = ConcurrentHashMap.newKeySet();
@@ -63,6 +64,15 @@ public final class CallObserver {
         this.groups = deployment.byGroup();
         this.plain = plain;
         this.fails = deployment.config().preset() == Preset.TESTING && CdiKeys.isStrict(deployment.config());
+        boolean exact = CdiKeys.isStrict2(deployment.config());
+        this.reviews = exact
+                ? Reviews.naming(
+                        DeploymentErrors.READ_CHANGES_STATE,
+                        DeploymentErrors.COPY_CHANGED,
+                        DeploymentWarnings.VALUE_NOT_STORABLE)
+                : Reviews.ALL;
+        this.copies = new CopyObserver(
+                message -> add(message, message), exact ? Reviews.naming(DeploymentErrors.COPY_CHANGED) : Reviews.ALL);
     }
 
     /** Returns the observer of an application, or null in production. */
@@ -203,8 +213,8 @@ public final class CallObserver {
     private @Nullable Contents smallState(ReplicatedBean<?> bean, BeanMethod method) {
         AtomicLong budget = budgets.computeIfAbsent(method.where(), any -> new AtomicLong(BUDGET));
         if (budget.incrementAndGet() < 0
-                || Places.isReviewed(bean.javaClass())
-                || Places.isReviewed(method.invoker().method())) {
+                || reviews.covers(bean.javaClass())
+                || reviews.covers(method.invoker().method())) {
             return null;
         }
         Contents state = new Contents("", fields(bean).values());

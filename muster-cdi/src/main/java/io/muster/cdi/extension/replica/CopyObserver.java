@@ -2,7 +2,7 @@ package io.muster.cdi.extension.replica;
 
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.model.ClassMembers;
-import io.muster.cdi.extension.model.Places;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.replica.Contents.Part;
 import io.muster.codes.DeploymentErrors;
 import java.util.ArrayDeque;
@@ -31,6 +31,7 @@ final class CopyObserver {
 
     private final Deque<Result> results = new ArrayDeque<>();
     private final Consumer<String> onDropped;
+    private final Reviews reviews;
     private long calls;
 
     /**
@@ -76,7 +77,8 @@ final class CopyObserver {
         }
     }
 
-    CopyObserver(Consumer<String> onDropped) {
+    CopyObserver(Consumer<String> onDropped, Reviews reviews) {
+        this.reviews = reviews;
         this.onDropped = onDropped;
     }
 
@@ -117,7 +119,7 @@ final class CopyObserver {
                         .toList());
         IdentityHashMap<Object, Contents> known = new IdentityHashMap<>();
         copies.forEach(copy -> known.put(copy, new Contents("", copy)));
-        if (frames.stream().noneMatch(CopyObserver::isReviewed)
+        if (frames.stream().noneMatch(this::isReviewed)
                 && known.values().stream().allMatch(Contents::isWhole)) {
             synchronized (this) {
                 results.add(new Result(
@@ -139,11 +141,11 @@ final class CopyObserver {
                 && !Classes.isOfMuster(type);
     }
 
-    private static boolean isReviewed(StackWalker.StackFrame frame) {
+    private boolean isReviewed(StackWalker.StackFrame frame) {
         String name = frame.getMethodName().replaceAll("^lambda\\$|\\$\\d+$", "");
-        return Places.isReviewed(frame.getDeclaringClass())
+        return reviews.covers(frame.getDeclaringClass())
                 || ClassMembers.declared(frame.getDeclaringClass()::getDeclaredMethods).stream()
-                        .anyMatch(method -> method.getName().equals(name) && Places.isReviewed(method));
+                        .anyMatch(method -> method.getName().equals(name) && reviews.covers(method));
     }
 
     /** Takes the changes as saved whose object or whose value a write gets. */

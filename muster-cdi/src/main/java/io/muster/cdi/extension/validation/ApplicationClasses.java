@@ -3,7 +3,6 @@ package io.muster.cdi.extension.validation;
 import io.muster.Replayable;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.OwnTypes;
-import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -121,8 +120,8 @@ record ApplicationClasses(Class<?> bean, CodeWalk files, boolean libraries) {
         return Classes.rootPackage(type.getPackageName());
     }
 
-    static boolean isReviewed(Class<?> owner, String method) {
-        return Places.isReviewed(owner) || Places.isReviewed(executable(owner, method));
+    boolean isReviewed(Class<?> owner, String method) {
+        return files.isReviewed(owner) || files.isReviewed(executable(owner, method));
     }
 
     static @Nullable Executable executable(Class<?> owner, String method) {

@@ -206,8 +206,8 @@ final class CallModel {
         if (caller.contains(owner, use.method())) {
             return heap.deepSources(arguments);
         }
-        CallChain chain = caller.then(
-                context.site().index(), owner, use.method(), ApplicationClasses.isReviewed(owner, use.method()));
+        CallChain chain =
+                caller.then(context.site().index(), owner, use.method(), application.isReviewed(owner, use.method()));
         if (use.isVirtual()
                 && callee instanceof Method method
                 && (arguments.getFirst().has(HeapObject.Bean.class)

@@ -5,7 +5,6 @@ import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
-import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.CallChain.Site;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -331,7 +330,7 @@ final class CallVerdicts {
                     && shared.type() != System.Logger.class;
         }
         if (!(receiver instanceof HeapObject.Held(Field field))
-                || Places.isReviewed(field)
+                || flow.application().files().isReviewed(field)
                 || local.isInjectionPoint(field)) {
             return false;
         }

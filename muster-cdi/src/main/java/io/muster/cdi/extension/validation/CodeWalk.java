@@ -4,9 +4,11 @@ import io.muster.MusterException;
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.Opcodes;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
@@ -32,8 +34,28 @@ final class CodeWalk {
     private static final List<String> FOREIGN =
             List.of("java.", "javax.", "jdk.", "sun.", "jakarta.", "org.eclipse.microprofile.", "io.muster.codec.");
 
-    private final Map<Class<?>, ClassFile> files = new HashMap<>();
-    private final Map<Place, Kind> verdicts = new HashMap<>();
+    private final Map<Class<?>, ClassFile> files;
+    private final Map<Place, Kind> verdicts;
+    private final Reviews reviews;
+
+    CodeWalk() {
+        this(new HashMap<>(), new HashMap<>(), Reviews.ALL);
+    }
+
+    private CodeWalk(Map<Class<?>, ClassFile> files, Map<Place, Kind> verdicts, Reviews reviews) {
+        this.files = files;
+        this.verdicts = verdicts;
+        this.reviews = reviews;
+    }
+
+    /** Returns a walk that shares the class files of this one, for an analysis in which other reviews count. */
+    CodeWalk with(Reviews counted) {
+        return new CodeWalk(files, verdicts, counted);
+    }
+
+    boolean isReviewed(@Nullable AnnotatedElement element) {
+        return reviews.covers(element);
+    }
 
     /**
      * A store, call or instantiation in reachable code.

@@ -4,7 +4,6 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
-import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codec.type.TypeVariables;
@@ -176,8 +175,8 @@ final class DataFlow {
                 .map(entry -> new CallChain(
                         entry.owner(),
                         entry.method(),
-                        (!isCaller() && Places.isReviewed(application.bean()))
-                                || ApplicationClasses.isReviewed(entry.owner(), entry.method())))
+                        (!isCaller() && application.files().isReviewed(application.bean()))
+                                || application.isReviewed(entry.owner(), entry.method())))
                 .toList();
         int version;
         // Repeat until the heap stops changing. Only the last pass counts, because only it sees the complete heap.
@@ -294,7 +293,7 @@ final class DataFlow {
     }
 
     Value source(Context context, Kind kind, String what, Nondeterminism.Fix fix, @Nullable Field field) {
-        if (context.site().chain().reviewed() || Places.isReviewed(field)) {
+        if (context.site().chain().reviewed() || application.files().isReviewed(field)) {
             return Value.NONE;
         }
         Nondeterminism source = new Nondeterminism(kind, what, context.site().chain(), fix, field);
@@ -333,7 +332,9 @@ final class DataFlow {
             requests.fail(exception.dependingOn(context.condition()));
         }
         if (!context.mayCatch() && !guard) {
-            reaches(exception, "a thrown exception");
+            // The locale of an exception's text changes no data. The inputs of the value itself decide the throw.
+            Value contents = heap.deepSources(List.of(exception)).without(Kind.IMPLICIT_DEFAULTS);
+            reaches(contents.dependingOn(exception), "a thrown exception");
             for (HeapObject object : exception.objects()) {
                 if (object instanceof HeapObject.Local created && created.type() != null) {
                     escaping.add(created.type());

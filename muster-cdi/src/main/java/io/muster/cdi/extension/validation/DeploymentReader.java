@@ -7,7 +7,6 @@ import io.muster.cdi.Replicated;
 import io.muster.cdi.extension.model.BatchHook;
 import io.muster.cdi.extension.model.BeanKeys;
 import io.muster.cdi.extension.model.BeanMethod;
-import io.muster.cdi.extension.model.CdiKeys;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.DirectMethod;
 import io.muster.cdi.extension.model.LaunchDefaults;
@@ -103,9 +102,7 @@ public final class DeploymentReader {
         BeanKeys.Source beanKeys = BeanKeys.Source.of(names, this::value);
         Consistency level =
                 reading.config().map(config -> config.calls().readDefault()).orElse(Consistency.LINEARIZABLE);
-        if (reading.config().filter(CdiKeys::isStrict).isPresent()) {
-            problems.failOnWarnings();
-        }
+        reading.config().ifPresent(problems::configure);
         Set<Class<?>> replicated = new HashSet<>();
         types.forEach(type -> replicated.add(type.getJavaClass()));
         codecs = codecs.forBeans(replicated);

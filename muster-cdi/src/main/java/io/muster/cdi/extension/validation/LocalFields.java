@@ -1,6 +1,5 @@
 package io.muster.cdi.extension.validation;
 
-import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.DataFlow.Entry;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
@@ -170,7 +169,7 @@ final class LocalFields {
                 if (injected.isInjectionPoint(field)) {
                     Value value = injected.of(
                             field, variables.resolve(field.getGenericType()), FieldModel.name(field), this::product);
-                    if (Places.isReviewed(field)) {
+                    if (code.isReviewed(field)) {
                         value = new Value(value.objects(), Set.of());
                     }
                     values.put(field, value);
@@ -237,7 +236,7 @@ final class LocalFields {
             Value value =
                     injected.of(parameter, variables.resolve(parameter.getParameterizedType()), name, this::product);
             boolean reviewed = Stream.<AnnotatedElement>of(parameter, target, target.getDeclaringClass())
-                    .anyMatch(Places::isReviewed);
+                    .anyMatch(code::isReviewed);
             arguments.add(reviewed ? new Value(value.objects(), Set.of()) : value);
         }
         return Entry.of(target, arguments);

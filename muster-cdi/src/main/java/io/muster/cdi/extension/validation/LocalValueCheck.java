@@ -7,6 +7,7 @@ import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.LocalState;
 import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.ReplicatedBean;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -93,6 +94,10 @@ public final class LocalValueCheck {
     /** Checks all replicated beans, and returns the fields that their writes change outside the state. */
     public static LocalState check(Deployment deployment, BeanContainer container, Problems problems) {
         CodeWalk code = new CodeWalk();
+        return Reviews.check(problems, (reviews, found) -> check(deployment, container, code.with(reviews), found));
+    }
+
+    private static LocalState check(Deployment deployment, BeanContainer container, CodeWalk code, Problems problems) {
         LocalData data = new LocalData();
         BeanEffects effects = new BeanEffects(code);
         Map<Class<?>, Set<Field>> caches = new HashMap<>();

@@ -5,6 +5,7 @@ import io.muster.StoredAsJson;
 import io.muster.bytecode.Monitors;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.model.Roles;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stereotypes;
@@ -71,8 +72,7 @@ final class StateReader {
         this.code = code;
         this.codecs = codecs;
         this.problems = problems;
-        this.local = new LocalFields(
-                type.getJavaClass(), code, new InjectedValues(container, false), (bean, field) -> isState(field));
+        this.local = localFields(code);
         for (AnnotatedField<?> field : type.getFields()) {
             if (field.isAnnotationPresent(Inject.class)
                     || isEnterpriseReference(field)
@@ -86,6 +86,11 @@ final class StateReader {
             }
         }
         injected.addAll(dependencies);
+    }
+
+    private LocalFields localFields(CodeWalk walk) {
+        return new LocalFields(
+                type.getJavaClass(), walk, new InjectedValues(container, false), (bean, field) -> isState(field));
     }
 
     /** Returns whether a field is an {@code @EJB} of an enterprise bean, whose author is told to inject it. */
@@ -190,11 +195,15 @@ final class StateReader {
             }
         }
         Set<String> known = state.fields().stream().map(StateField::id).collect(Collectors.toSet());
-        fields.forEach((id, field) -> {
-            boolean sound = broken.stream().noneMatch(path -> path.equals(id) || path.startsWith(id + ":"));
-            if (sound && !known.contains(id) && Modifier.isFinal(field.getModifiers())) {
-                checkConstant(id, field);
-            }
+        Reviews.check(problems, (reviews, found) -> {
+            LocalFields values = localFields(code.with(reviews));
+            fields.forEach((id, field) -> {
+                boolean sound = broken.stream().noneMatch(path -> path.equals(id) || path.startsWith(id + ":"));
+                if (sound && !known.contains(id) && Modifier.isFinal(field.getModifiers())) {
+                    checkConstant(id, field, values, found);
+                }
+            });
+            return found;
         });
         state.fields().forEach(this::checkClocks);
         return state;
@@ -242,17 +251,17 @@ final class StateReader {
      * Checks that a final field of an immutable type has the same value in every instance, because it is not part of
      * the state. It may hold configuration, which {@link LocalValueCheck} keeps out of writes.
      */
-    private void checkConstant(String id, Field field) {
+    private void checkConstant(String id, Field field, LocalFields values, Problems found) {
         try {
             if (code.file(field.getDeclaringClass()).constantFields().contains(field.getName())) {
                 return;
             }
-            Optional<Nondeterminism> input = local.initial(type.getJavaClass(), field).sources().stream()
+            Optional<Nondeterminism> input = values.initial(type.getJavaClass(), field).sources().stream()
                     .filter(source -> source.kind() != Kind.SETTING)
                     .filter(source -> source.kind() != Kind.ENVIRONMENT && source.kind() != Kind.IMPLICIT_DEFAULTS)
                     .max(Comparator.comparing(source -> source.kind().alwaysDiffers()));
-            if (input.isPresent() || !local.unread().isEmpty()) {
-                problems.report(
+            if (input.isPresent() || !values.unread().isEmpty()) {
+                found.report(
                         input.filter(source -> source.kind().alwaysDiffers()).isPresent()
                                 ? Severity.HAZARD
                                 : Severity.WARNING,
@@ -263,7 +272,7 @@ final class StateReader {
                                 + ". Remove final to make it state, or add static if no write uses it");
             }
         } catch (IOException e) {
-            problems.warning(
+            found.warning(
                     DeploymentWarnings.NOT_ANALYZED, id, "cannot be checked for a constant value: " + e.getMessage());
         }
     }

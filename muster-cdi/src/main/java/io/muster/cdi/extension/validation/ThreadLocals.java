@@ -2,7 +2,6 @@ package io.muster.cdi.extension.validation;
 
 import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.MethodBody.Instruction;
-import io.muster.cdi.extension.model.Places;
 import io.muster.cdi.extension.validation.CallChain.Site;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
@@ -54,7 +53,7 @@ final class ThreadLocals {
                 .findFirst()
                 .orElse(null);
         if (field != null
-                && (Places.isReviewed(field)
+                && (flow.application().files().isReviewed(field)
                         || TOOLS.matcher(field.getGenericType().getTypeName()).matches())) {
             return Kind.SAFE;
         }

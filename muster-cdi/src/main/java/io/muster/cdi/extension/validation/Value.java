@@ -66,6 +66,12 @@ record Value(Set<HeapObject> objects, Set<Nondeterminism> sources, String type) 
         return rest.removeIf(kind::isInstance) ? new Value(rest, sources, type) : this;
     }
 
+    /** Returns this value without the sources of a kind. */
+    Value without(Nondeterminism.Kind kind) {
+        Set<Nondeterminism> rest = new LinkedHashSet<>(sources);
+        return rest.removeIf(source -> source.kind() == kind) ? new Value(objects, rest, type) : this;
+    }
+
     /** Returns this value with the sources of another added. */
     Value dependingOn(Value other) {
         return other.sources.isEmpty() ? this : new Value(objects, union(sources, other.sources), type);

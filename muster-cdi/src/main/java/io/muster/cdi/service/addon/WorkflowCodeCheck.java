@@ -5,9 +5,9 @@ import io.muster.bytecode.ClassFile;
 import io.muster.bytecode.Classes;
 import io.muster.bytecode.MethodBody;
 import io.muster.cdi.Activity;
-import io.muster.cdi.DeterminismReviewed;
 import io.muster.cdi.Workflow;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Reviews;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.validation.CallChain;
 import io.muster.cdi.extension.validation.InjectedBeans;
@@ -40,9 +40,11 @@ final class WorkflowCodeCheck {
     private static final String NO_THREADS = "Use WorkflowContext.start or child";
 
     private final Class<?> workflow;
+    private final Reviews reviews;
     private final Set<String> findings = new LinkedHashSet<>();
 
-    private WorkflowCodeCheck(Class<?> workflow) {
+    private WorkflowCodeCheck(Class<?> workflow, Reviews reviews) {
+        this.reviews = reviews;
         this.workflow = workflow;
     }
 
@@ -52,7 +54,10 @@ final class WorkflowCodeCheck {
         beans.stream()
                 .filter(bean -> bean.isAnnotationPresent(Workflow.class) && WorkflowCode.class.isAssignableFrom(bean))
                 .sorted(Comparator.comparing(Class::getName))
-                .forEach(bean -> new WorkflowCodeCheck(bean).check(injected, problems));
+                .forEach(bean -> Reviews.check(problems, (reviews, found) -> {
+                    new WorkflowCodeCheck(bean, reviews).check(injected, found);
+                    return found;
+                }));
     }
 
     private void check(InjectedBeans injected, Problems problems) {
@@ -65,22 +70,21 @@ final class WorkflowCodeCheck {
                 problems.error(DeploymentErrors.NONDETERMINISTIC_WORKFLOW, workflow.getSimpleName() + ".run", text));
     }
 
-    private static boolean reviewed(Executable code) {
-        return code.isAnnotationPresent(DeterminismReviewed.class)
-                || code.getDeclaringClass().isAnnotationPresent(DeterminismReviewed.class);
+    private boolean reviewed(Executable code) {
+        return reviews.marks(code) || reviews.marks(code.getDeclaringClass());
     }
 
     /**
      * Returns whether the target of a call is {@code @DeterminismReviewed}. An annotation on the declared type, or on
      * its method, covers all implementations.
      */
-    private static boolean reviewed(Class<?> declared, Class<?> receiver, Executable target) {
+    private boolean reviewed(Class<?> declared, Class<?> receiver, Executable target) {
         return reviewed(target)
-                || Stream.of(declared, receiver).anyMatch(type -> type.isAnnotationPresent(DeterminismReviewed.class))
+                || Stream.of(declared, receiver).anyMatch(reviews::marks)
                 || Stream.of(declared.getMethods())
                         .filter(method -> method.getName().equals(target.getName()))
                         .filter(method -> Arrays.equals(method.getParameterTypes(), target.getParameterTypes()))
-                        .anyMatch(WorkflowCodeCheck::reviewed);
+                        .anyMatch(this::reviewed);
     }
 
     @SuppressWarnings("ReferenceEquality") // a loader has one instance of each package
