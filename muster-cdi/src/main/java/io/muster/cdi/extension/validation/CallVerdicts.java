@@ -202,7 +202,7 @@ final class CallVerdicts {
         boolean covered = receiver(use, arguments).sources().stream()
                 .anyMatch(source -> source.field() == null
                         ? source.kind().crossesBoundary() || source.kind().alwaysReported()
-                        : source.what().startsWith("the injected"));
+                        : source.fix().injected());
         if (reads && !flow.application().libraries() && !covered && !Classes.isOfMuster(type)) {
             Summary callee = summary(type, use, arguments, false);
             if (callee.returnsContext()) {

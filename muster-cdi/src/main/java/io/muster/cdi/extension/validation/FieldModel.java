@@ -192,7 +192,8 @@ final class FieldModel {
         return new Nondeterminism.Fix(
                 drawn ? "Keep the value in a field of the bean that is not static, final or transient" : own.remedy(),
                 own.place().isEmpty() ? flow.sites().place(context.site()) : own.place(),
-                own.cause());
+                own.cause(),
+                own.injected());
     }
 
     void store(Context context, ClassFile.Use use, Value holder, Value value) {

@@ -156,7 +156,7 @@ final class InjectedValues {
                 .map(Class::getName)
                 .toList();
         if (marks.contains(CONFIG_PROPERTY)) {
-            return source(kind, "the @ConfigProperty " + name);
+            return source(kind, "the @ConfigProperty " + name, false);
         }
         return marks.stream().anyMatch(SETTINGS::contains) ? injected(kind, wanted, name) : Value.NONE;
     }
@@ -177,16 +177,16 @@ final class InjectedValues {
     }
 
     private static Value injected(Kind kind, Class<?> type, String name) {
-        return source(kind, "the injected " + type.getSimpleName() + " " + name);
+        return source(kind, "the injected " + type.getSimpleName() + " " + name, true);
     }
 
     /** Returns a non-deterministic value. Its call chain is a placeholder: it is reported where a write loads it. */
-    private static Value source(Kind kind, String what) {
+    private static Value source(Kind kind, String what, boolean injected) {
         CallChain container = new CallChain(BeanContainer.class, "inject()", false);
         return new Value(
                 Set.of(),
                 Set.of(new Nondeterminism(
-                        kind, what, container, new Nondeterminism.Fix(kind.remedy(), "", what), null)));
+                        kind, what, container, new Nondeterminism.Fix(kind.remedy(), "", what, injected), null)));
     }
 
     /**

@@ -167,8 +167,10 @@ final class MethodReader {
 
     private boolean isOfLibrary(CodecProblem problem, Method write, List<Class<?>> thrown) {
         return Stream.concat(thrown.stream(), Stream.of(write.getExceptionTypes()))
-                .filter(type -> (problem.path() + ":").contains("throws " + type.getSimpleName() + ":"))
-                .anyMatch(type -> !new OwnTypes(replicated).contains(type));
+                .filter(type -> Exception.class.isAssignableFrom(type) && !new OwnTypes(replicated).contains(type))
+                .anyMatch(type -> codecs.allFailures(List.of(type), plain(write))
+                        .problems()
+                        .contains(problem));
     }
 
     /** Returns the stored id of a method. A renamed method keeps the id that it had under its first name. */

@@ -28,8 +28,13 @@ public record Nondeterminism(
      *
      * @param place the file and line, or empty if they are unknown
      * @param cause a text that is equal for all inputs that this change removes
+     * @param injected whether the input is a whole injected object, so that the change covers all calls of it
      */
-    record Fix(String remedy, String place, String cause) {}
+    record Fix(String remedy, String place, String cause, boolean injected) {
+        Fix(String remedy, String place, String cause) {
+            this(remedy, place, cause, false);
+        }
+    }
 
     /** The verdicts of calls and fields, each with its remedy. */
     public enum Kind {
