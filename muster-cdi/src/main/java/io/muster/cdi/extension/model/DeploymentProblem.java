@@ -24,6 +24,10 @@ record DeploymentProblem(String code, Severity severity, String where, String wh
         return ORDER.compare(this, other);
     }
 
+    boolean is(String otherCode, String member) {
+        return code.equals(otherCode) && where.equals(member);
+    }
+
     DeploymentProblem with(Severity other, String text) {
         return new DeploymentProblem(code, other, where, text, place, cause);
     }

@@ -183,11 +183,19 @@ public final class Problems {
         }
     }
 
+    /** Lets a problem of a member take the place of an error of that member, because it tells the cause better. */
+    public void replace(String error, String better, String where) {
+        List<DeploymentProblem> causes =
+                found.stream().filter(each -> each.is(better, where)).toList();
+        if (!causes.isEmpty() && found.removeIf(each -> each.is(error, where))) {
+            causes.forEach(found::remove);
+            causes.forEach(each -> found.add(each.with(Severity.ERROR, each.what())));
+        }
+    }
+
     /** Returns whether a member has a problem with a code. */
     public boolean has(String code, String where) {
-        return found.stream()
-                .anyMatch(problem ->
-                        problem.code().equals(code) && problem.where().equals(where));
+        return found.stream().anyMatch(problem -> problem.is(code, where));
     }
 
     public List<String> warnings() {

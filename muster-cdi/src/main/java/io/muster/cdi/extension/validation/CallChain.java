@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -69,6 +70,14 @@ public final class CallChain {
     /** Returns the name and descriptor of the first method. */
     String start() {
         return caller == null ? method : caller.start();
+    }
+
+    /** Returns the last method as the subject of a message. A constructor has the name of its class. */
+    String member() {
+        return simpleName(type)
+                + (ApplicationClasses.executable(type, method) instanceof Method named
+                        ? "." + MethodTable.id(named, named.getParameterCount())
+                        : "");
     }
 
     boolean reviewed() {

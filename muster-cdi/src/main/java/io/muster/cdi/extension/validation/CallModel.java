@@ -200,6 +200,7 @@ final class CallModel {
         if (flow.role() == DataFlow.Role.READ && callee instanceof Method write && WriteAnnotations.isWrite(write)) {
             if (!arguments.isEmpty() && arguments.getFirst().has(HeapObject.Bean.class)) {
                 flow.trace().calledWrites.add(write);
+                flow.trace().stateChanges.putIfAbsent(context.site(), write.getName());
             }
             return heap.deepSources(arguments);
         }

@@ -344,7 +344,11 @@ final class CallVerdicts {
     /** Returns whether a callee could change the state through a value. */
     private boolean exposesState(Context context, Value value) {
         return value.has(HeapObject.Bean.class)
-                || (value.has(HeapObject.State.class) && isMutable(context.typeOf(value), new HashSet<>()));
+                || (value.has(HeapObject.State.class) && isMutable(context.typeOf(value)));
+    }
+
+    static boolean isMutable(@Nullable Class<?> type) {
+        return isMutable(type, new HashSet<>());
     }
 
     private static boolean isMutable(@Nullable Class<?> type, Set<Class<?>> seen) {
@@ -377,7 +381,7 @@ final class CallVerdicts {
         return use.opcode() == Opcodes.INVOKESTATIC ? Value.NONE : arguments.getFirst();
     }
 
-    private static String name(Class<?> owner, ClassFile.Use use) {
+    static String name(Class<?> owner, ClassFile.Use use) {
         return (use.name().equals("<init>") ? "new " + owner.getSimpleName() : owner.getSimpleName() + "." + use.name())
                 + "()";
     }

@@ -29,11 +29,7 @@ final class Callers {
      * supertype. They are ordered by name, and include no replicated bean.
      */
     static List<Class<?>> of(Set<Class<?>> replicated, BeanContainer container, Problems problems, CodeWalk code) {
-        Set<Class<?>> all = new LinkedHashSet<>();
-        for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
-            Optional.ofNullable(bean.getBeanClass()).ifPresent(all::add);
-        }
-        all.addAll(problems.places().classes());
+        Set<Class<?>> all = candidates(container, problems);
         Set<String> wanted = replicated.stream()
                 .flatMap(Callers::supertypes)
                 .map(Class::getName)
@@ -60,6 +56,16 @@ final class Callers {
         } while (callers.addAll(next));
         callers.sort(Comparator.comparing(Class::getName));
         return callers;
+    }
+
+    /** Returns the classes of all beans, and the other classes that the container injects. */
+    static Set<Class<?>> candidates(BeanContainer container, Problems problems) {
+        Set<Class<?>> all = new LinkedHashSet<>();
+        for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
+            Optional.ofNullable(bean.getBeanClass()).ifPresent(all::add);
+        }
+        all.addAll(problems.places().classes());
+        return all;
     }
 
     private static boolean injects(Class<?> type, Class<?> bean) {

@@ -37,7 +37,7 @@ final class DataFlow {
 
     private final ApplicationClasses application;
 
-    private final Heap heap = new Heap();
+    private final Heap heap;
     private final Sites sites = new Sites();
     private final ChangeOrder order = new ChangeOrder(sites);
     private final RequestUses requests = new RequestUses(this);
@@ -125,12 +125,18 @@ final class DataFlow {
 
     private record Visit(CallChain chain, List<Value> arguments, Context context) {}
 
-    DataFlow(ApplicationClasses application, LocalFields local, Role role) {
+    DataFlow(ApplicationClasses application, LocalFields local, Role role, Heap heap) {
+        this.heap = heap;
         this.application = application;
         this.role = role;
         this.local = local;
         this.fields = new FieldModel(this, local);
         this.calls = new CallModel(this, local);
+    }
+
+    /** Returns an analysis of code that runs later, on one node, and gets the objects of this one. */
+    DataFlow later() {
+        return new DataFlow(application, local, Role.OUTSIDE, heap.copy());
     }
 
     /**
@@ -318,6 +324,7 @@ final class DataFlow {
     void reachesState(Context context, Value value, String field, String operation) {
         heap.keep(value);
         trace.changedState.add(field);
+        trace.stateChanges.putIfAbsent(context.site(), field);
         order.onChange(context.site(), field, operation);
         reaches(value.dependingOn(context.condition()), "the state field " + field);
     }

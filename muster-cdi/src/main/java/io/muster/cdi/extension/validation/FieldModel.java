@@ -85,6 +85,7 @@ final class FieldModel {
 
     private void assign(Context context, Field field, Value value) {
         onChange(context, field, value, "an assignment");
+        flow.trace().held.add(new Trace.Held(context.site(), field, value));
         flow.trace().use(context.site(), value, Trace.Purpose.HELD);
         flow.heap().store(Value.of(new HeapObject.Held(field)), ASSIGNED, value.dependingOn(context.condition()));
     }
@@ -206,6 +207,9 @@ final class FieldModel {
             flow.trace()
                     .stores
                     .add(new Trace.Store(context.site(), target, name(field), value, field.getGenericType()));
+        }
+        if (owners(holder, field).isEmpty()) {
+            flow.trace().keep(new Trace.Store(context.site(), holder, slot(field), value, field.getGenericType()));
         }
         if (!owners(holder, field).isEmpty() && !isState(holder, field)) {
             assign(context, field, value);

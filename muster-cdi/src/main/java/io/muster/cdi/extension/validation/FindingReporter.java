@@ -68,6 +68,8 @@ record FindingReporter(
         Set<String> reported = new HashSet<>();
         List<Nondeterminism> sources = findings.sources().stream()
                 .filter(source -> source.kind() != Kind.SETTING)
+                .filter(source -> (source.kind() != Kind.THREADS && source.kind() != Kind.UNKNOWN)
+                        || !flow.trace().handedOver.contains(source.fix().place()))
                 .filter(source -> !(ownStorage && (source.kind() == Kind.IO || source.kind() == Kind.FILES)))
                 .sorted(Comparator.comparing(source -> source.kind() == Kind.REQUEST
                         ? !needed.contains(source)

@@ -39,6 +39,13 @@ final class Heap {
 
     private int version;
 
+    Heap copy() {
+        Heap copy = new Heap();
+        slots.forEach((object, own) -> copy.slots.put(object, new LinkedHashMap<>(own)));
+        copy.kept = kept;
+        return copy;
+    }
+
     /** Returns a number that changes whenever a slot gains a value. */
     int version() {
         return version;

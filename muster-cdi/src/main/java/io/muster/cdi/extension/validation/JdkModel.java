@@ -145,6 +145,9 @@ final class JdkModel {
                 isStatic ? Value.NONE : all.getFirst(),
                 all.subList(isStatic ? 0 : 1, all.size()),
                 source);
+        if (!call.onContainer() && all.stream().anyMatch(EntranceCheck::mayReachState)) {
+            flow.trace().handovers.add(call);
+        }
         if (CompletionStage.class.isAssignableFrom(type)) {
             Optional<Value> content = stage(call);
             if (content.isPresent()) {
@@ -333,6 +336,7 @@ final class JdkModel {
 
     private void store(Call call, Value container, String slot, Value value) {
         heap.store(container, slot, value);
+        flow.trace().keep(new Trace.Store(call.context().site(), container, slot, value, null));
         trace(call, container, slot, value);
     }
 

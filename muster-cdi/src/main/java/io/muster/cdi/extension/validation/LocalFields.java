@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
@@ -97,6 +98,13 @@ final class LocalFields {
         return state.test(replicated, field);
     }
 
+    /** Returns the field of the analyzed bean that has an id. */
+    Optional<Field> stateField(String id) {
+        return fields(application.bean()).stream()
+                .filter(field -> FieldModel.name(field).equals(id))
+                .findFirst();
+    }
+
     boolean isInjectionPoint(Field field) {
         return injected.isInjectionPoint(field);
     }
@@ -141,7 +149,23 @@ final class LocalFields {
     }
 
     DataFlow flow(DataFlow.Role role) {
-        return new DataFlow(application, this, role);
+        return new DataFlow(application, this, role, new Heap());
+    }
+
+    /** Returns the analysis of the constructor and the initializers of the replicated bean, with its state. */
+    DataFlow construction() throws IOException {
+        DataFlow flow = flow(DataFlow.Role.OUTSIDE);
+        Class<?> bean = application.bean();
+        flow.analyze(entries(bean, Value.of(new HeapObject.Bean(bean))));
+        return flow;
+    }
+
+    private List<Entry> entries(Class<?> type, Value instance) {
+        TypeVariables variables = new TypeVariables(type);
+        return initializers(type).stream()
+                .filter(initializer -> application.contains(initializer.getDeclaringClass()))
+                .map(initializer -> entry(initializer, instance, variables))
+                .toList();
     }
 
     private Map<Field, Value> initialize(Class<?> type) {
@@ -176,13 +200,7 @@ final class LocalFields {
                     flow.heap().store(instance, FieldModel.slot(field), value);
                 }
             }
-            List<Entry> entries = new ArrayList<>();
-            for (Executable initializer : initializers(type)) {
-                if (flow.application().contains(initializer.getDeclaringClass())) {
-                    entries.add(entry(initializer, instance, variables));
-                }
-            }
-            flow.analyze(entries);
+            flow.analyze(entries(type, instance));
             for (Field field : fields(type)) {
                 values.put(field, export(flow, flow.heap().load(instance, FieldModel.slot(field)), field));
             }

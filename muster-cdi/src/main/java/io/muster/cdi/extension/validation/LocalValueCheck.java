@@ -114,8 +114,9 @@ public final class LocalValueCheck {
                 .collect(Collectors.toSet());
         caches.values().forEach(written::removeAll);
         checks.forEach(check -> check.followChanges(written));
+        Set<Class<?>> classes = Callers.candidates(container, problems);
         for (LocalValueCheck check : checks) {
-            check.report(written, effects, deployment);
+            check.report(written, effects, deployment, classes);
             check.outsideBuffer(checks).ifPresent(name -> buffers.put(check.bean.javaClass(), name));
         }
         RoleCheck.checkPublishedEvents(effects.all(), problems);
@@ -241,15 +242,16 @@ public final class LocalValueCheck {
         }
     }
 
-    private void report(Set<Field> written, BeanEffects effects, Deployment deployment) {
+    private void report(Set<Field> written, BeanEffects effects, Deployment deployment, Set<Class<?>> classes) {
         List<Method> writes = writes();
+        Set<Method> handing = checkEntrances(classes);
         analyses.forEach((method, analysis) -> {
             String where = table.where(method);
             BeanEffects.Effect effect = new BeanEffects.Effect(method, where, table.isWrite(method), analysis.flow());
             guards.check(method, table.where(method), analysis.flow());
             if (writes.contains(method)) {
                 reportWrite(method, analysis, certain);
-            } else {
+            } else if (!handing.contains(method)) {
                 new FindingReporter(table, method, analysis.flow(), analysis.findings(), certain, problems).inRead();
                 data.reportResult(table.where(method), analysis.findings(), written, certain, problems);
                 effect = reportAsWrite(method, deployment).orElse(effect);
@@ -268,6 +270,37 @@ public final class LocalValueCheck {
                         "has initialization code that is not checked for determinism. Review it yourself"));
     }
 
+    /** Checks what leaves the bean. Returns the reads that change the state only through what they hand over. */
+    private Set<Method> checkEntrances(Set<Class<?>> classes) {
+        List<DataFlow> writes = writes().stream()
+                .map(analyses::get)
+                .filter(Objects::nonNull)
+                .map(Analysis::flow)
+                .toList();
+        EntranceCheck entrances = new EntranceCheck(writes, classes, certain, problems);
+        Set<Method> handing = new HashSet<>();
+        String where = bean.javaClass().getSimpleName();
+        try {
+            for (Map.Entry<Method, Analysis> each : analyses.entrySet()) {
+                DataFlow flow = each.getValue().flow();
+                String method = table.where(each.getKey());
+                if (entrances.inMethod(flow, method) && !table.isWrite(each.getKey())) {
+                    handing.add(each.getKey());
+                    problems.replace(DeploymentErrors.READ_WRITES, DeploymentErrors.CHANGE_OUTSIDE_WRITE, method);
+                }
+            }
+            DataFlow construction = local.construction();
+            entrances.inConstruction(construction);
+            new StoredBeanCheck(construction, where, certain, problems)
+                    .run(construction.heap()::isKept, bean.own() != null);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            if (!local.unread().contains(bean.javaClass())) {
+                problems.report(Severity.WARNING_2, DeploymentWarnings.NOT_ANALYZED, where, unchecked(e));
+            }
+        }
+        return handing;
+    }
+
     private void reportWrite(Method method, Analysis analysis, Severity severity) {
         FindingReporter reporter =
                 new FindingReporter(table, method, analysis.flow(), analysis.findings(), severity, problems);
@@ -277,6 +310,8 @@ public final class LocalValueCheck {
         new ComparatorCheck(bean, analysis.flow(), table.where(method), severity, problems).run();
         new UntypedValueCheck(analysis.flow(), table.where(method), problems).inWrite(bean.javaClass());
         new UntypedStateCheck(analysis.flow(), method, table.where(method), problems).run(bean);
+        new StoredBeanCheck(analysis.flow(), table.where(method), severity, problems)
+                .run(analysis.flow().heap()::isKept, bean.own() != null);
         checkExceptions(method, table.where(method), analysis.findings());
     }
 
@@ -374,10 +409,11 @@ public final class LocalValueCheck {
 
     /** Warns of a method whose analysis has failed. Unusual bytecode must not stop a correct application. */
     static void reportUnchecked(Problems problems, String where, Throwable failure) {
-        problems.warning(
-                DeploymentWarnings.NOT_ANALYZED,
-                where,
-                "is not checked because the analysis failed: " + failure + ". Review it yourself" + Remedies.ACCEPT);
+        problems.warning(DeploymentWarnings.NOT_ANALYZED, where, unchecked(failure));
+    }
+
+    private static String unchecked(Throwable failure) {
+        return "is not checked because the analysis failed: " + failure + ". Review it yourself" + Remedies.ACCEPT;
     }
 
     private boolean isExcused(Nondeterminism source) {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The code at the sites of one analysis: its instructions, its source lines and the order in which it runs. */
@@ -29,10 +30,28 @@ final class Sites {
         return code == null ? null : code.body();
     }
 
+    /** Returns the instructions of all analyzed methods. */
+    Stream<Instruction> instructions() {
+        return methods.values().stream().map(Code::body).distinct().flatMap(body -> body.instructions().stream());
+    }
+
+    /** Returns the name and descriptor of the analyzed method. */
+    String start() {
+        return methods.keySet().iterator().next().start();
+    }
+
     /** Returns all instructions of the method that contains a site. */
     List<Instruction> around(Site site) {
         MethodBody body = body(site.chain());
         return body == null ? List.of() : body.instructions();
+    }
+
+    /** Returns the call or the field access at a site, or null. */
+    ClassFile.@Nullable Use use(Site site) {
+        List<Instruction> code = around(site);
+        return site.index() >= 0 && site.index() < code.size()
+                ? code.get(site.index()).use()
+                : null;
     }
 
     /** Returns the file and line of a site. */

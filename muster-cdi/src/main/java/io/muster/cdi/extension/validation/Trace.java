@@ -1,12 +1,16 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.cdi.extension.validation.CallChain.Site;
+import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.release.ContextUse;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +72,23 @@ final class Trace {
      */
     record BeanCall(Site site, CallChain callee, Class<?> bean, Method method, List<Value> arguments) {}
 
+    /** A store of {@code value} in a field that outlives the call and is not state, or in a container in it. */
+    record Held(Site site, Field field, Value value) {}
+
+    final Set<Held> held = new LinkedHashSet<>();
+
+    /** The calls of unread code, other than that of containers, which get an object of the application. */
+    final Set<JdkModel.Call> handovers = new LinkedHashSet<>();
+
+    /** The instructions that change the state or call a write from a read, each with what it changes. */
+    final Map<Site, String> stateChanges = new LinkedHashMap<>();
+
+    /** The lines that hand over code which certainly changes the state later. */
+    final Set<String> handedOver = new LinkedHashSet<>();
+
+    /** The stores of a bean in an object that is no bean. */
+    final Set<Store> storedBeans = new LinkedHashSet<>();
+
     final Set<BeanCall> beanCalls = new LinkedHashSet<>();
 
     /** The instructions that throw a new exception out of the analyzed code. */
@@ -116,6 +137,19 @@ final class Trace {
     final Set<Use> uses = new LinkedHashSet<>();
     final Set<Comparison> comparisons = new LinkedHashSet<>();
     final Set<Call> calls = new LinkedHashSet<>();
+
+    /** Records a store in a field or a container, if it keeps a bean or outlives the call. */
+    void keep(Store store) {
+        Value value = store.value();
+        if (value.has(HeapObject.Bean.class) || value.has(HeapObject.Shared.class)) {
+            storedBeans.add(store);
+        }
+        for (HeapObject holder : store.target().objects()) {
+            if (holder instanceof HeapObject.Held(Field field)) {
+                held.add(new Held(store.site(), field, value));
+            }
+        }
+    }
 
     void usesContext(ContextUse use) {
         contextUse = Collections.max(List.of(contextUse, use));

@@ -10,7 +10,6 @@ import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.codec.Codecs;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentWarnings;
-import jakarta.enterprise.context.NormalScope;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Warns of a value that cannot be stored although its declared type can (problem 1137). */
 record UntypedValueCheck(DataFlow flow, String where, Problems problems) {
@@ -49,7 +47,10 @@ record UntypedValueCheck(DataFlow flow, String where, Problems problems) {
                 checkProxy(call.site(), argument, name);
                 check(call.site(), argument, List.of(TypeVariables.erasure(types[i])), name);
                 check(call.site(), flow.heap().load(argument, Heap.ELEMENTS), contents(types[i], Heap.ELEMENTS), name);
-                checkFields(holder -> !Collections.disjoint(flow.heap().reachable(argument), holder.objects()));
+                Predicate<Value> isPart =
+                        holder -> !Collections.disjoint(flow.heap().reachable(argument), holder.objects());
+                checkFields(isPart);
+                new StoredBeanCheck(flow, where, Severity.WARNING_2, problems).run(isPart, false);
             }
         }
     }
@@ -59,8 +60,7 @@ record UntypedValueCheck(DataFlow flow, String where, Problems problems) {
             if (object instanceof HeapObject.Shared bean
                     && bean.managed()
                     && !site.chain().reviewed()
-                    && Stream.of(bean.type().getAnnotations())
-                            .anyMatch(each -> each.annotationType().isAnnotationPresent(NormalScope.class))) {
+                    && StoredBeanCheck.isProxied(bean.type())) {
                 problems.report(
                         Severity.WARNING,
                         DeploymentWarnings.VALUE_NOT_STORABLE,
