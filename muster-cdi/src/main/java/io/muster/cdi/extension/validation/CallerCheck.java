@@ -8,6 +8,7 @@ import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -62,6 +63,9 @@ final class CallerCheck {
                                     .sorted(Comparator.comparing(Method::toString)))
                     .filter(CallerCheck::isEntry)
                     .forEach(method -> check(type, method, local));
+            InjectedConstructor.of(type)
+                    .filter(each -> each.getParameterCount() > 0)
+                    .ifPresent(each -> checkConstructor(type, each, local));
         }
         for (BeanEffects.Effect effect : effects.all()) {
             new CallerRoleCheck(effect.flow().application().bean(), effect.method(), effect.where(), problems)
@@ -113,6 +117,17 @@ final class CallerCheck {
                     .check(call.effect().flow().application().bean(), flow, where);
             new CallerRoleCheck(type, method, where, problems).inCaller(flow, call);
         }
+    }
+
+    private void checkConstructor(Class<?> type, Constructor<?> constructor, LocalFields local) {
+        DataFlow flow = local.flow(DataFlow.Role.OUTSIDE);
+        try {
+            flow.analyzeCaller(constructor, type, effects);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // The calls that were found so far are checked.
+        }
+        flow.trace().calls.forEach(call -> new CallerRoleCheck(type, constructor, type.getSimpleName(), problems)
+                .inCaller(flow, call));
     }
 
     /** Warns of a write that can tell its change only through an argument, if no caller of it could be checked. */

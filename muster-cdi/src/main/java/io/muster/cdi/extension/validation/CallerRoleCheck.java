@@ -14,7 +14,10 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.ObservesAsync;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Parameter;
 import java.util.Collections;
@@ -30,7 +33,7 @@ import java.util.stream.Stream;
  * Warns of a method whose role does not suit its use of a replicated bean: it writes at startup (problem 1136), retries
  * a write (1143), caches a read (1144), or answers the liveness probe (1145).
  */
-record CallerRoleCheck(Class<?> type, Method method, String where, Problems problems) {
+record CallerRoleCheck(Class<?> type, Executable method, String where, Problems problems) {
     /** The events, qualifiers and annotations by which runtimes run code at startup. */
     private static final Set<String> STARTS = Set.of(
             "jakarta.enterprise.event.Startup",
@@ -71,15 +74,18 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
         BiConsumer<String, String> warn = (code, text) -> problems.report(
                 Severity.WARNING, code, where, text, flow.sites().place(call.site()), code + where);
         boolean repeatable = call.effect().write() && !hasKey(flow, call.site().path());
-        if (repeatable && runsAtStart(type, method)) {
+        if (repeatable && (runsAtStart(type, method) || initializes())) {
             String advice = isPeriodic(flow, call.site()) ? TIMER : " at startup" + SEED;
             problems.report(
-                    Severity.WARNING,
+                    runsAtStart(type, method) ? Severity.WARNING : Severity.WARNING_2,
                     DeploymentWarnings.WRITE_AT_START,
                     where,
                     "calls the write " + callee + advice,
                     flow.sites().place(call.site()),
                     where + advice);
+        }
+        if (!(method instanceof Method named)) {
+            return;
         }
         if (repeatable && has((FAULT_TOLERANCE + "Retry")::equals)) {
             warn.accept(
@@ -105,7 +111,7 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
         if (isCached()) {
             warn.accept(DeploymentWarnings.CACHED_READ, "caches the result of " + callee + STALE);
         }
-        if (Roles.isLivenessCheck(type, method)) {
+        if (Roles.isLivenessCheck(type, named)) {
             warn.accept(
                     DeploymentWarnings.LIVENESS_NEEDS_QUORUM,
                     "is a liveness check and calls " + callee
@@ -182,7 +188,20 @@ record CallerRoleCheck(Class<?> type, Method method, String where, Problems prob
                 && use.name().matches(names);
     }
 
-    private static boolean runsAtStart(Class<?> type, Method method) {
+    /** Returns whether the container runs the method to create an object that does not belong to one caller. */
+    private boolean initializes() {
+        boolean creates = !(method instanceof Method named)
+                || LocalFields.isInitializer(named)
+                || (named.getName().equals("init")
+                        && CopyObjects.supertypes(type).stream()
+                                .anyMatch(each -> each.getPackageName().equals("jakarta.servlet")))
+                || (named.isAnnotationPresent(Produces.class)
+                        && (named.isAnnotationPresent(ApplicationScoped.class)
+                                || named.isAnnotationPresent(Singleton.class)));
+        return creates && !has(name -> name.matches(".*\\.(Request|Session|Conversation|View|Transaction)Scoped"));
+    }
+
+    private static boolean runsAtStart(Class<?> type, Executable method) {
         return marksStart(method)
                 || (method.isAnnotationPresent(PostConstruct.class) && marksStart(type))
                 || Stream.of(method.getParameters())

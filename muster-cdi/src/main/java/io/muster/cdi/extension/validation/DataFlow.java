@@ -149,13 +149,13 @@ final class DataFlow {
     }
 
     /** Analyzes a method of another bean. Its calls of replicated beans are traced, and return copies. */
-    Findings analyzeCaller(Method method, Class<?> type, BeanEffects effects) throws IOException {
+    Findings analyzeCaller(Executable method, Class<?> type, BeanEffects effects) throws IOException {
         replicated = effects;
         return analyze(method, type, new HeapObject.Shared(type, true));
     }
 
     /** Analyzes a method that is declared or inherited by {@code type}. */
-    Findings analyze(Method method, Class<?> type, HeapObject receiver) throws IOException {
+    Findings analyze(Executable method, Class<?> type, HeapObject receiver) throws IOException {
         CallChain outside = new CallChain(type, "call()", false);
         TypeVariables variables = new TypeVariables(type);
         List<Value> arguments = new ArrayList<>();

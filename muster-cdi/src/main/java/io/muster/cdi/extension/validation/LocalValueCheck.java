@@ -119,6 +119,11 @@ public final class LocalValueCheck {
             check.report(written, effects, deployment, classes);
             check.outsideBuffer(checks).ifPresent(name -> buffers.put(check.bean.javaClass(), name));
         }
+        Set<String> changed = checks.stream()
+                .flatMap(check -> check.analyses.values().stream())
+                .flatMap(analysis -> analysis.flow().trace().changedState.stream())
+                .collect(Collectors.toSet());
+        checks.forEach(check -> new FirstValueCheck(check.bean, check.local).checkSettings(changed, problems));
         RoleCheck.checkPublishedEvents(effects.all(), problems);
         if (!checks.isEmpty()) {
             new CallerCheck(effects, data, checks.getFirst().certain, problems).run(deployment, container, code);
@@ -182,7 +187,7 @@ public final class LocalValueCheck {
     }
 
     /** Returns whether a field is state, or will be when its type can be encoded. */
-    private static boolean isStored(ReplicatedBean<?> bean, Field field) {
+    static boolean isStored(ReplicatedBean<?> bean, Field field) {
         String id = FieldModel.name(field);
         return bean.state().fields().stream().anyMatch(stored -> stored.id().equals(id))
                 || bean.state().problems().stream()
@@ -260,7 +265,7 @@ public final class LocalValueCheck {
             effects.add(bean.javaClass(), effect);
         });
         if (releases == ReleaseKey.Mode.OFF) {
-            checkInitialState(problems, certain, "Remove muster.release=off");
+            new FirstValueCheck(bean, local).checkInputs(problems, certain, "Remove muster.release=off");
         }
         local.unread().forEach(problems.places()::add);
         local.unread()
@@ -416,13 +421,6 @@ public final class LocalValueCheck {
         return "is not checked because the analysis failed: " + failure + ". Review it yourself" + Remedies.ACCEPT;
     }
 
-    private boolean isExcused(Nondeterminism source) {
-        return source.kind() == Kind.POWER
-                || source.kind() == Kind.THREADS
-                || ((source.kind() == Kind.IO || source.kind() == Kind.FILES || source.kind() == Kind.UNKNOWN)
-                        && bean.own() != null);
-    }
-
     /** Returns the warnings about first values, if only the node knows whether it has releases. */
     private List<String> seedsWithoutReleases() {
         if (releases != ReleaseKey.Mode.IF_NEW) {
@@ -430,35 +428,7 @@ public final class LocalValueCheck {
         }
         Problems seeds = new Problems();
         seeds.places().add(bean.javaClass());
-        checkInitialState(seeds, Severity.WARNING, "Deploy muster.release=auto first");
+        new FirstValueCheck(bean, local).checkInputs(seeds, Severity.WARNING, "Deploy muster.release=auto first");
         return seeds.warnings();
-    }
-
-    /** Reports non-deterministic initial values of state fields. Without releases, each node creates its own. */
-    private void checkInitialState(Problems found, Severity severity, String remedy) {
-        for (Field field : LocalFields.fields(bean.javaClass())) {
-            if (!isStored(bean, field)) {
-                continue;
-            }
-            Value value = local.initial(bean.javaClass(), field);
-            for (HeapObject object : value.objects()) {
-                if (object instanceof HeapObject.Shared(Class<?> type, boolean managed) && managed) {
-                    for (Field inner : LocalFields.fields(type)) {
-                        value = value.dependingOn(local.initial(type, inner));
-                    }
-                }
-            }
-            value.sources().stream()
-                    .filter(source -> !isExcused(source) && source.kind() != Kind.LOCAL_STATE)
-                    .forEach(source -> source.report(
-                            found,
-                            source.kind().alwaysDiffers() ? severity : Severity.WARNING,
-                            DeploymentWarnings.LOCAL_DEPENDENCY,
-                            FieldModel.name(field),
-                            "is state and gets its first value from " + source.what()
-                                    + ", which can differ between replicas. " + remedy + ", so that"
-                                    + " one node's first state enters the log. If it is safe, annotate the field"
-                                    + " with @DeterminismReviewed(\"why\")"));
-        }
     }
 }
