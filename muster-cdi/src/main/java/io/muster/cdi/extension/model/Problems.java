@@ -49,6 +49,13 @@ public final class Problems {
             DeploymentWarnings.MEMBER_FEATURE_ON_CLIENT,
             DeploymentWarnings.JPA_ENTITY);
 
+    /** The problems with a value or a call that is not plain data, from the most exact to the least. */
+    private static final List<String> OVERLAPPING = List.of(
+            DeploymentErrors.COPY_CHANGED,
+            DeploymentWarnings.LOCAL_DEPENDENCY,
+            DeploymentWarnings.VALUE_NOT_STORABLE,
+            DeploymentWarnings.UNKNOWN_CALL);
+
     private static final Set<Severity> WARNINGS = Set.of(Severity.ADVICE, Severity.WARNING_2, Severity.WARNING);
 
     private final TreeSet<DeploymentProblem> found = new TreeSet<>();
@@ -234,7 +241,8 @@ public final class Problems {
 
     private List<String> entries(Set<DeploymentProblem> all, Set<Severity> wanted) {
         Map<String, List<DeploymentProblem>> byCause = new LinkedHashMap<>();
-        all.forEach(problem -> byCause.computeIfAbsent(problem.cause(), cause -> new ArrayList<>())
+        all.stream().filter(problem -> !isCovered(problem, all)).forEach(problem -> byCause.computeIfAbsent(
+                        problem.cause(), cause -> new ArrayList<>())
                 .add(problem));
         List<String> entries = new ArrayList<>();
         for (List<DeploymentProblem> same : byCause.values()) {
@@ -250,6 +258,18 @@ public final class Problems {
             }
         }
         return entries;
+    }
+
+    /** Returns whether the same line of the same member has a more exact problem that is at least as severe. */
+    private static boolean isCovered(DeploymentProblem problem, Set<DeploymentProblem> all) {
+        List<String> better = OVERLAPPING.subList(0, Math.max(0, OVERLAPPING.indexOf(problem.code())));
+        return !better.isEmpty()
+                && problem.place().contains(":")
+                && all.stream()
+                        .anyMatch(other -> better.contains(other.code())
+                                && other.where().equals(problem.where())
+                                && other.place().equals(problem.place())
+                                && other.severity().compareTo(problem.severity()) >= 0);
     }
 
     private static String others(List<DeploymentProblem> same, DeploymentProblem shown) {

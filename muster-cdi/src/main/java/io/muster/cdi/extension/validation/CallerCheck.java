@@ -6,6 +6,7 @@ import io.muster.cdi.extension.model.Problems;
 import io.muster.cdi.extension.model.Severity;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
+import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.inject.spi.BeanContainer;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -98,6 +99,9 @@ final class CallerCheck {
                     where, flow.analyzeCaller(method, type, effects), data.staticRecords(), certain, problems);
             new CopyCheck(flow, where, certain, problems).run();
             new IdentityCheck(flow, where, certain, problems).inCaller();
+            if (!type.isAnnotationPresent(RequestScoped.class)) {
+                new KeptResultCheck(flow, where, problems).run();
+            }
             new UntypedValueCheck(flow, where, problems).inCaller();
             new EagerWriteCheck(flow, where, problems).run();
             new TransientResultCheck(effects, flow, where, problems).run();

@@ -149,10 +149,23 @@ final class CopyCheck {
         return trace.calls.stream()
                 .filter(call -> call.effect().write())
                 .anyMatch(write -> sites.precedes(change.site(), write.site())
-                        ? passes(write, object) || mayPassValue(origin, change, object, write)
+                        ? passes(write, object)
+                                || passesContents(change, object, write)
+                                || mayPassValue(origin, change, object, write)
                         : passes(write, object)
                                 && write.effect().fills().stream()
                                         .anyMatch(fill -> fill.slot().equals(change.slot())));
+    }
+
+    /** Returns whether a write gets another container that was made from the elements of a changed one. */
+    private boolean passesContents(Change change, HeapObject object, Call write) {
+        Set<HeapObject> elements = heap.reachable(heap.stored(object, Heap.ELEMENTS));
+        return change.slot().equals(Heap.ELEMENTS)
+                && write.arguments().stream()
+                        .flatMap(argument -> heap.reachable(argument).stream())
+                        .filter(HeapObject.Local.class::isInstance)
+                        .flatMap(made -> heap.reachable(heap.stored(made, Heap.ELEMENTS)).stream())
+                        .anyMatch(each -> each instanceof HeapObject.Given && elements.contains(each));
     }
 
     /** Returns whether a write of the same bean takes the type of a changed value that the caller has read again. */

@@ -5,10 +5,14 @@ import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.CallChain.Site;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.JdkModel.Call;
+import io.muster.cdi.extension.validation.Trace.Comparison.Goal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
 /** What the data-flow analysis assumes of the objects that are passed to the JDK or to a library. */
@@ -18,6 +22,14 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
 
     private static final Pattern LOOKUPS = Pattern.compile(
             "remove(All|\\w+Occurrence)?|retainAll|contains(All|Key|Value)?|indexOf|lastIndexOf|get(OrDefault)?");
+
+    private static final Pattern STATIC_LOOKUPS =
+            Pattern.compile("java/util/Collections\\.(frequency|disjoint|replaceAll|\\w+OfSubList)");
+
+    /** The other methods of collections that compare their argument. Every method of a set or a map does. */
+    private static final Pattern SEARCHES = Pattern.compile("search|add(If|All)Absent");
+
+    private static final Pattern INSERTS = Pattern.compile("(add|put|merge|compute(IfAbsent|$)).*");
 
     /** The methods of containers that may read any field of the elements. */
     private static final Pattern INSPECTS =
@@ -111,7 +123,7 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
     }
 
     private void traceComparison(Call call) {
-        if (call.arguments().isEmpty()) {
+        if (call.arguments().isEmpty() || call.name().equals("<init>")) {
             return;
         }
         Site site = call.context().site();
@@ -122,15 +134,35 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
                     ? call.receiver()
                     : call.arguments().getLast();
             flow.trace().comparisons.add(new Trace.Comparison(site, other, sought, operation));
-        } else if (call.onContainer() && call.is(LOOKUPS) && Descriptor.isReference(call.parameter(0))) {
+        } else if (call.isStatic(STATIC_LOOKUPS)) {
+            compare(call, heap.load(sought, Heap.ELEMENTS), 1, operation, Goal.MATCH);
+        } else if (call.onContainer()) {
             boolean byKey = call.on(Map.class) && !call.name().equals("containsValue");
+            Value contents = heap.load(call.receiver(), byKey ? Heap.KEYS : Heap.ELEMENTS);
+            if (call.is(LOOKUPS)) {
+                compare(call, contents, 0, operation, Goal.LOOKUP);
+            } else if (byKey || (call.on(Collection.class) && (call.on(Set.class) || call.is(SEARCHES)))) {
+                compare(call, contents, 0, operation, call.is(INSERTS) ? Goal.STORE : Goal.MATCH);
+            } else if (call.on(AtomicReference.class) && call.name().contains("ompareAnd")) {
+                compare(call, contents, 0, Trace.Comparison.SAME, Goal.STORE);
+            }
+            if (byKey && call.use().method().matches("(remove|replace)\\(.*;.*;\\)Z")) {
+                compare(call, heap.load(call.receiver(), Heap.ELEMENTS), 1, operation + " of a value", Goal.MATCH);
+            }
+        }
+    }
+
+    /** Traces the comparison of an argument, or of the elements or keys in it, with the contents of a container. */
+    private void compare(Call call, Value contents, int index, String operation, Goal goal) {
+        String type = call.parameter(index);
+        Value argument = call.arguments().get(index);
+        if (type.equals(Descriptor.OBJECT) || type.matches("Ljava/util/(Collection|List|Map);")) {
+            Value sought = type.equals(Descriptor.OBJECT)
+                    ? argument
+                    : heap.load(argument, type.endsWith("Map;") ? Heap.KEYS : Heap.ELEMENTS);
             flow.trace()
                     .comparisons
-                    .add(new Trace.Comparison(
-                            site,
-                            heap.load(call.receiver(), byKey ? Heap.KEYS : Heap.ELEMENTS),
-                            call.name().endsWith("All") ? heap.load(sought, Heap.ELEMENTS) : sought,
-                            operation));
+                    .add(new Trace.Comparison(call.context().site(), contents, sought, operation, goal));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.CallChain.Site;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Trace.Comparison;
+import io.muster.cdi.extension.validation.Trace.Comparison.Goal;
 import io.muster.codec.type.TypeVariables;
 import io.muster.codes.DeploymentErrors;
 import java.lang.reflect.Method;
@@ -162,7 +163,7 @@ record IdentityCheck(DataFlow flow, String where, Severity certain, Problems pro
     private static boolean isKeyed(Comparison comparison) {
         return comparison
                 .operation()
-                .matches("(Tree|Sorted|Navigable|Concurrent(SkipList|Navigable)?)?(Set|Map)\\.(?!containsValue).*");
+                .matches("(Tree|Sorted|Navigable|Concurrent(SkipList|Navigable)?)?(Set|Map)\\.(?!.*alue$).*");
     }
 
     /** Returns whether the bean's class mentions a comparator, with which it may create a sorted collection. */
@@ -190,7 +191,9 @@ record IdentityCheck(DataFlow flow, String where, Severity certain, Problems pro
         // The JDK shares the boxes of small numbers, so their comparison may work.
         boolean boxed = type.getPackageName().equals("java.lang") && type != String.class && !type.isArray();
         problems.report(
-                always && !boxed ? certain : Severity.WARNING,
+                always && !boxed && comparison.goal() != Goal.STORE
+                        ? certain
+                        : comparison.goal() == Goal.LOOKUP ? Severity.WARNING : Severity.WARNING_2,
                 DeploymentErrors.COMPARED_BY_IDENTITY,
                 where,
                 "compares instances of " + name + " by identity, with " + comparison.operation() + " in "

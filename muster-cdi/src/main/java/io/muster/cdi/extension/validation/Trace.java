@@ -57,8 +57,22 @@ final class Trace {
      *
      * @param operation {@link #SAME}, or the method that compares them with {@code equals}
      */
-    record Comparison(Site site, Value left, Value right, String operation) {
+    record Comparison(Site site, Value left, Value right, String operation, Goal goal) {
         static final String SAME = "==";
+
+        /** What the comparison is for. */
+        enum Goal {
+            /** It finds the first argument of a call. Its warnings belong to the first set. */
+            LOOKUP,
+            /** It finds any other value. */
+            MATCH,
+            /** It avoids a duplicate, and a caller may never pass one. */
+            STORE
+        }
+
+        Comparison(Site site, Value left, Value right, String operation) {
+            this(site, left, right, operation, Goal.LOOKUP);
+        }
     }
 
     /** A call of a replicated bean from outside. The arguments do not include the receiver. */
