@@ -341,7 +341,7 @@ final class CopyingBeans {
             }
         }
 
-        @DeterminismReviewed("only a trial")
+        @DeterminismReviewed("MUSTER-1134: only a trial")
         public void quietReviewed() {
             shelf.get(1).lend();
         }

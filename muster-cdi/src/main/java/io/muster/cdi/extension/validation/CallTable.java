@@ -190,6 +190,27 @@ final class CallTable {
             "java/io/ByteArrayOutputStream\\.toString\\(\\)",
             "java/net/URL(En|De)coder\\.\\w+\\(Ljava/lang/String;\\)");
 
+    /** The safe calls that take the default zone although they may name a locale. */
+    private static final Rule ZONED = new Rule(
+            Kind.IMPLICIT,
+            "java/text/(SimpleDateFormat\\.<init>|\\w*DateFormat\\.get\\w*Instance)",
+            "java/util/(Gregorian)?Calendar(\\$Builder\\.build|\\.(getInstance|<init>)\\((?!Ljava/util/TimeZone))",
+            "java/(util|sql)/(Date|Time|Timestamp)\\.(parse|to(Locale|GMT)?String|getTimezoneOffset|UTC|<init>\\((III|Ljava)"
+                    + "|[gs]et(Year|Month|Date|Day|Hours|Minutes|Seconds))");
+
+    /** The other safe calls that take the default locale, or something else of their JVM. */
+    private static final Rule PLATFORM = new Rule(
+            Kind.IMPLICIT,
+            "java/(util|text|time|nio/charset)/[\\w/$]+\\.(getDisplay\\w+|getSymbol|toFormatter)\\((?![^)]*Locale)",
+            "java/text/\\w+(Format|Symbols)\\.(<init>|get\\w*Instance)\\(\\)",
+            "java/util/(Formatter\\.<init>\\((?![^)]*Locale)|Scanner\\.(hasN|n)ext(Float|Double|BigDecimal))",
+            "java/io/Print\\w+\\.(printf|format)\\(Ljava/lang/String",
+            "java/time/(format/(DecimalStyle\\.ofDefaultLocale|DateTimeFormatter\\.getLocale)|ZoneOffset\\.systemDefault)",
+            "java/util/(SimpleTimeZone\\.getDefault|\\w+SummaryStatistics\\.toString)",
+            "java/[\\w/]+\\.(getStackTrace|printStackTrace|getAvailable\\w+|available[A-Z]\\w+)\\(");
+
+    private static final Pattern TIME_CONVERSION = Pattern.compile("%[-<\\d$]*[tT]|\\{\\d+, ?(date|time)");
+
     /** The calls of services that become part of a write. */
     static final Pattern STARTS_WORK = Pattern.compile("io/muster/service/(job/(Jobs|JobType)\\.enqueue"
             + "|workflow/Workflows\\.start|topic/DurableTopic\\.publish(All)?)");
@@ -239,6 +260,18 @@ final class CallTable {
             return constants(method).anyMatch(DATE_WORDS.asPredicate());
         }
         return IMPLICIT.call().matcher(text).lookingAt();
+    }
+
+    /** Returns whether a safe call uses the default zone. It takes the same as {@link #usesDefaults}. */
+    static boolean usesDefaultZone(ClassFile.Use call, List<Instruction> method) {
+        String text = call.owner() + "." + call.method();
+        return text.startsWith("java/lang/String.format") || text.startsWith("java/text/MessageFormat.<init>")
+                ? constants(method).anyMatch(TIME_CONVERSION.asPredicate())
+                : ZONED.call().matcher(text).lookingAt();
+    }
+
+    static boolean usesPlatform(ClassFile.Use call) {
+        return PLATFORM.call().matcher(call.owner() + "." + call.method()).lookingAt();
     }
 
     private static Stream<String> constants(List<Instruction> method) {

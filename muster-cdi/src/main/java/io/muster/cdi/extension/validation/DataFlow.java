@@ -13,6 +13,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -41,6 +42,8 @@ final class DataFlow {
     private final Sites sites = new Sites();
     private final ChangeOrder order = new ChangeOrder(sites);
     private final RequestUses requests = new RequestUses(this);
+    private final ImplicitInputs implicit = new ImplicitInputs(this);
+    private final IterationOrder iteration = new IterationOrder(this, implicit);
     private final FieldModel fields;
     private final CallModel calls;
     private final Map<Visit, Value> visited = new HashMap<>();
@@ -161,8 +164,10 @@ final class DataFlow {
         List<Value> arguments = new ArrayList<>();
         for (Parameter parameter : method.getParameters()) {
             Value given = Value.of(new HeapObject.Given(new CallChain.Site(outside, arguments.size()), List.of()));
-            arguments.add(given.as(TypeVariables.erasure(variables.resolve(parameter.getParameterizedType()))
-                    .descriptorString()));
+            Type declared = variables.resolve(parameter.getParameterizedType());
+            Context entry = new Context(new CallChain.Site(outside, 0), Value.NONE, false);
+            arguments.add(given.dependingOn(iteration.ofDeclared(entry, declared, parameter.getName(), null))
+                    .as(TypeVariables.erasure(declared).descriptorString()));
         }
         parameters = List.copyOf(arguments);
         if (!Modifier.isStatic(method.getModifiers())) {
@@ -206,7 +211,9 @@ final class DataFlow {
             }
         } while (version != heap.version());
         sources.removeIf(calls::isReseeded);
-        reached.keySet().removeIf(source -> calls.isOverwritten(source) || calls.isReseeded(source));
+        reached.keySet()
+                .removeIf(source ->
+                        calls.isOverwritten(source) || calls.isReseeded(source) || implicit.isReplaced(source));
         return new Findings(
                 changes, sources, reached, escaping, order.lateException().orElse(null));
     }
@@ -230,6 +237,14 @@ final class DataFlow {
 
     CallModel calls() {
         return calls;
+    }
+
+    ImplicitInputs implicit() {
+        return implicit;
+    }
+
+    IterationOrder iteration() {
+        return iteration;
     }
 
     RequestUses requests() {
@@ -314,7 +329,11 @@ final class DataFlow {
         for (HeapObject object : target.objects()) {
             if (object instanceof HeapObject.State(String field)) {
                 changes.putIfAbsent(field, operation + " in " + context.site().chain());
-                reachesState(context, value.dependingOn(target), field, operation);
+                // A change of each element of a traversal is the same in every order.
+                Value inputs = value.dependingOn(target.without(Kind.PERMUTED));
+                boolean ofElement = !slot.equals(Heap.ELEMENTS)
+                        && !target.only(Kind.PERMUTED).sources().isEmpty();
+                reachesState(context, ofElement ? inputs.without(Kind.PERMUTED) : inputs, field, operation);
             } else if (object instanceof HeapObject.Held(Field field)) {
                 fields.onChange(context, field, value, operation);
             }

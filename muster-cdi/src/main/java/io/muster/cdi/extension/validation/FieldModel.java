@@ -69,7 +69,9 @@ final class FieldModel {
         flow.requests().need(value.dependingOn(context.condition()));
         boolean number = field.getType().isPrimitive() && field.getType() != boolean.class;
         boolean guarded = context.condition().sources().stream().anyMatch(source -> source.kind() == Kind.LOCAL_STATE);
-        boolean accumulates = value.sources().stream().anyMatch(source -> field.equals(source.field()));
+        boolean accumulates = value.sources().stream()
+                .anyMatch(
+                        source -> field.equals(source.field()) && !source.kind().isImplicit());
         Edit edit;
         if (operation.matches(".*\\.(clear|setLength|delete|reset)")) {
             edit = Edit.CLEAR;
@@ -125,7 +127,7 @@ final class FieldModel {
                 && CallVerdicts.isOpen(field.getType())) {
             loaded = loaded.or(Value.of(new HeapObject.Shared(field.getType(), false)));
         }
-        return field.getType().isPrimitive() ? loaded.onlySources() : loaded;
+        return field.getType().isPrimitive() ? loaded.onlySources() : marked(context, field, loaded);
     }
 
     /** Returns the beans and shared objects in {@code holder} whose class has {@code field}. */
@@ -256,7 +258,11 @@ final class FieldModel {
             local.used().add(owner);
         }
         Value loaded = current(context, field, local.initial(field), local);
-        return type.isPrimitive() ? loaded.onlySources() : loaded;
+        return type.isPrimitive() ? loaded.onlySources() : marked(context, field, loaded);
+    }
+
+    private Value marked(Context context, Field field, Value loaded) {
+        return loaded.dependingOn(flow.iteration().ofDeclared(context, field.getGenericType(), name(field), field));
     }
 
     /** Returns the value of a static field whose class is not interpreted. */

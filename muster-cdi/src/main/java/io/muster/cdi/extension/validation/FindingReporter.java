@@ -67,7 +67,8 @@ record FindingReporter(
         Set<Nondeterminism> needed = flow.requests().needed(findings);
         Set<String> reported = new HashSet<>();
         List<Nondeterminism> sources = findings.sources().stream()
-                .filter(source -> source.kind() != Kind.SETTING)
+                .filter(source ->
+                        source.kind() != Kind.SETTING && !source.kind().isImplicit())
                 .filter(source -> (source.kind() != Kind.THREADS && source.kind() != Kind.UNKNOWN)
                         || !flow.trace().handedOver.contains(source.fix().place()))
                 .filter(source -> !(ownStorage && (source.kind() == Kind.IO || source.kind() == Kind.FILES)))
@@ -107,6 +108,19 @@ record FindingReporter(
                                 : ". " + EVERY_NODE);
             }
         }
+        findings.reached().forEach((source, target) -> {
+            if ((source.kind() == Kind.PERMUTED || source.kind() == Kind.IMPLICIT)
+                    && sources.stream()
+                            .noneMatch(other ->
+                                    other.fix().cause().equals(source.fix().cause())
+                                            && findings.reached().containsKey(other))) {
+                report(
+                        Severity.WARNING_2,
+                        DeploymentWarnings.NONDETERMINISM,
+                        source,
+                        ", which can differ between two JVMs and affects " + target);
+            }
+        });
         reportLateException();
         if (flow.trace().startsWork && table.migrations().containsValue(method)) {
             problems.report(

@@ -29,7 +29,9 @@ record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
                     .filter(source -> !isExcused(source) && source.kind() != Kind.LOCAL_STATE)
                     .forEach(source -> source.report(
                             found,
-                            source.kind().alwaysDiffers() ? severity : Severity.WARNING,
+                            source.kind().alwaysDiffers()
+                                    ? severity
+                                    : source.kind().isImplicit() ? Severity.WARNING_2 : Severity.WARNING,
                             DeploymentWarnings.LOCAL_DEPENDENCY,
                             FieldModel.name(field),
                             "is state and gets its first value from " + source.what()
@@ -42,6 +44,8 @@ record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
     private boolean isExcused(Nondeterminism source) {
         return source.kind() == Kind.POWER
                 || source.kind() == Kind.THREADS
+                || source.kind() == Kind.HASHED
+                || source.kind() == Kind.UNORDERED
                 || ((source.kind() == Kind.IO || source.kind() == Kind.FILES || source.kind() == Kind.UNKNOWN)
                         && bean.own() != null);
     }

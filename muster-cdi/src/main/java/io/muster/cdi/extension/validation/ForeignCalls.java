@@ -73,7 +73,10 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
                         inspects ? Trace.Purpose.INSPECTED : Trace.Purpose.PASSED_ON);
         Value inputs = jdk.inputs(call, computed);
         if (!JdkModel.mutates(call) && (call.is(ABSORBS) || call.name().equals("<init>"))) {
-            heap.store(call.receiver(), Heap.PARTS, inputs);
+            heap.store(
+                    call.receiver(),
+                    Heap.PARTS,
+                    call.on(Number.class) ? inputs.without(Nondeterminism.Kind.PERMUTED) : inputs);
             for (HeapObject object : call.receiver().objects()) {
                 if (object instanceof HeapObject.State(String field)
                         && call.descriptor().result().matches("[VZ]")) {

@@ -1,6 +1,7 @@
 package io.muster.cdi.extension.validation;
 
 import io.muster.bytecode.ClassFile;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +38,9 @@ final class Heap {
     /** The values that were stored in the state. */
     private Value kept = Value.NONE;
 
+    /** The containers that sort or hash their elements, and so forget the order in which they were filled. */
+    private final Set<HeapObject> reordered = new HashSet<>();
+
     private int version;
 
     Heap copy() {
@@ -66,7 +70,8 @@ final class Heap {
                         case HeapObject.Scoped scoped -> slot.equals(ELEMENTS) ? Value.of(scoped) : Value.NONE;
                         case HeapObject.Lambda lambda ->
                             slot.equals(ELEMENTS) && holder.has(HeapObject.Held.class) ? Value.of(lambda) : content;
-                        default -> withoutReplacedState(content);
+                        default ->
+                            withoutReplacedState(reordered.contains(object) ? content.without(Kind.PERMUTED) : content);
                     });
         }
         return loaded;
@@ -95,6 +100,13 @@ final class Heap {
     /** Returns only what the analyzed code has stored in a slot. */
     Value stored(HeapObject holder, String slot) {
         return slots.getOrDefault(holder, Map.of()).getOrDefault(slot, Value.NONE);
+    }
+
+    /** Records that a container forgets the order in which it was filled. */
+    void reorder(Value container) {
+        if (reordered.addAll(container.without(HeapObject.State.class).objects())) {
+            version++;
+        }
     }
 
     /** Records that a value becomes a part of the state. */
@@ -162,8 +174,13 @@ final class Heap {
 
     /** Returns the sources of the values and of all local objects that they contain. */
     Value deepSources(Iterable<Value> values) {
+        Value all = deepSources(values, Set.of());
+        return reordered.isEmpty() ? all : all.without(Kind.PERMUTED).dependingOn(deepSources(values, reordered));
+    }
+
+    private Value deepSources(Iterable<Value> values, Set<HeapObject> skipped) {
         Value found = Value.NONE;
-        Set<HeapObject> seen = new HashSet<>();
+        Set<HeapObject> seen = new HashSet<>(skipped);
         Deque<Value> open = new ArrayDeque<>();
         values.forEach(open::add);
         while (!open.isEmpty()) {

@@ -6,6 +6,7 @@ import io.muster.bytecode.Classes;
 import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.DataFlow.Context;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -120,6 +121,10 @@ final class JdkModel {
                             .anyMatch(this::isInheritedFromJdk);
         }
 
+        Call with(Value otherReceiver, List<Value> otherArguments) {
+            return new Call(context, type, use, descriptor, otherReceiver, otherArguments, source);
+        }
+
         String parameter(int index) {
             return descriptor.parameters().get(index);
         }
@@ -148,6 +153,17 @@ final class JdkModel {
         if (!call.onContainer() && all.stream().anyMatch(EntranceCheck::mayReachState)) {
             flow.trace().handovers.add(call);
         }
+        return flow.implicit().isTraced()
+                ? flow.iteration()
+                        .around(call, prepared -> model(prepared, all))
+                        .dependingOn(flow.implicit().of(call))
+                : model(call, all);
+    }
+
+    private Value model(Call call, List<Value> all) throws IOException {
+        Context context = call.context();
+        Class<?> type = call.type();
+        ClassFile.Use use = call.use();
         if (CompletionStage.class.isAssignableFrom(type)) {
             Optional<Value> content = stage(call);
             if (content.isPresent()) {
@@ -177,7 +193,7 @@ final class JdkModel {
             returned = context.allocate().dependingOn(call.receiver());
         }
         returned = new ForeignCalls(flow, heap, this).follow(call, returned, computed);
-        returned = returned.dependingOn(source);
+        returned = returned.dependingOn(call.source());
         return Descriptor.isReference(call.descriptor().result()) ? returned : returned.onlySources();
     }
 
@@ -271,8 +287,10 @@ final class JdkModel {
                 if (object instanceof HeapObject.Lambda lambda
                         && !call.parameter(i).equals(Descriptor.OBJECT)) {
                     Context outer = call.context();
-                    Context inner =
-                            new Context(outer.site(), outer.condition().dependingOn(call.receiver()), outer.mayCatch());
+                    Context inner = new Context(
+                            outer.site(),
+                            outer.condition().dependingOn(call.receiver().without(Kind.PERMUTED)),
+                            outer.mayCatch());
                     results = results.or(flow.calls().apply(inner, lambda, callbackArguments(call)));
                 } else if (object instanceof HeapObject.Local created) {
                     results = results.or(callObject(call, call.parameter(i), created));
@@ -367,6 +385,9 @@ final class JdkModel {
     private Value mutate(Call call, Value computed) {
         Value receiver = call.receiver();
         Value inputs = inputs(call, computed);
+        if (!inputs.only(Kind.PERMUTED).sources().isEmpty() && flow.iteration().commutes(call)) {
+            inputs = inputs.without(Kind.PERMUTED);
+        }
         boolean stores = call.onContainer() && call.is(STORES);
         if (stores) {
             fill(call, receiver);

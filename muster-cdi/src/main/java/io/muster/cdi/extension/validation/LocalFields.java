@@ -1,5 +1,8 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
+import io.muster.bytecode.MethodBody.Instruction;
+import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.DataFlow.Entry;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.Nondeterminism.Kind;
@@ -49,6 +52,7 @@ final class LocalFields {
     private final Map<Member, Value> products = new HashMap<>();
     private final Map<Field, Value> plain = new HashMap<>();
     private final Map<Class<?>, List<Class<?>>> subclasses = new HashMap<>();
+    private final Map<Class<?>, Map<String, List<ClassFile.Use>>> creations = new HashMap<>();
     private final Set<Field> changed = new HashSet<>();
     private final Set<Class<?>> used = new LinkedHashSet<>();
     private final Set<Class<?>> unread = new LinkedHashSet<>();
@@ -103,6 +107,38 @@ final class LocalFields {
         return fields(application.bean()).stream()
                 .filter(field -> FieldModel.name(field).equals(id))
                 .findFirst();
+    }
+
+    /** Returns the calls whose results the class of a field assigns to it, without the wrappers of collections. */
+    List<ClassFile.Use> creations(Field field) {
+        return creations
+                .computeIfAbsent(field.getDeclaringClass(), this::findCreations)
+                .getOrDefault(field.getName(), List.of());
+    }
+
+    private Map<String, List<ClassFile.Use>> findCreations(Class<?> type) {
+        Map<String, List<ClassFile.Use>> found = new HashMap<>();
+        try {
+            for (String method : code.file(type).methods()) {
+                ClassFile.Use last = null;
+                for (Instruction instruction : code.file(type).body(method).instructions()) {
+                    ClassFile.Use use = instruction.use();
+                    if (use != null
+                            && last != null
+                            && (use.opcode() == Opcodes.PUTFIELD || use.opcode() == Opcodes.PUTSTATIC)) {
+                        found.computeIfAbsent(use.name(), any -> new ArrayList<>())
+                                .add(last);
+                    }
+                    if (instruction.cast().isEmpty()
+                            && (use == null || !use.owner().equals("java/util/Collections"))) {
+                        last = use;
+                    }
+                }
+            }
+        } catch (IOException unreadable) {
+            // The declared type decides.
+        }
+        return found;
     }
 
     boolean isInjectionPoint(Field field) {
@@ -326,7 +362,10 @@ final class LocalFields {
                 objects,
                 flow.heap().deepSources(List.of(all)).sources().stream()
                         .filter(source -> source.kind() != Kind.POWER && source.kind() != Kind.THREADS)
-                        .filter(source -> !flow.calls().isOverwritten(source))
+                        .filter(source -> !flow.calls().isOverwritten(source)
+                                && !flow.implicit().isReplaced(source))
+                        .filter(source -> (source.kind() != Kind.UNORDERED && source.kind() != Kind.HASHED)
+                                || value.sources().contains(source))
                         .collect(Collectors.toCollection(LinkedHashSet::new)));
     }
 }

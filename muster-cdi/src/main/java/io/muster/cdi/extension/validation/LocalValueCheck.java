@@ -311,7 +311,7 @@ public final class LocalValueCheck {
                 new FindingReporter(table, method, analysis.flow(), analysis.findings(), severity, problems);
         reporter.inWrite(data, bean.own() != null);
         reporter.settings(releases == ReleaseKey.Mode.OFF ? problems : withoutReleases);
-        new HashOrderCheck(analysis.flow(), table.where(method), problems).run();
+
         new ComparatorCheck(bean, analysis.flow(), table.where(method), severity, problems).run();
         new UntypedValueCheck(analysis.flow(), table.where(method), problems).inWrite(bean.javaClass());
         new UntypedStateCheck(analysis.flow(), method, table.where(method), problems).run(bean);

@@ -6,6 +6,7 @@ import io.muster.bytecode.MethodBody;
 import io.muster.bytecode.MethodBody.Instruction;
 import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,13 +127,19 @@ final class MethodInterpreter {
             Value array = pop(1);
             flow.trace().loads.add(new Trace.Load(context().site(), array, Heap.ELEMENTS));
             Value element = flow.heap().load(array, Heap.ELEMENTS).dependingOn(position);
-            push(opcode == Opcodes.AALOAD ? element : element.onlySources(), width(opcode - Opcodes.IALOAD));
+            push(
+                    opcode == Opcodes.AALOAD
+                            ? flow.implicit().ofElement(context(), array, element)
+                            : element.onlySources(),
+                    width(opcode - Opcodes.IALOAD));
         } else if (opcode >= Opcodes.ISTORE && opcode <= Opcodes.ASTORE) {
             Value value = pop(width(opcode - Opcodes.ISTORE));
-            frame.set(variable, value.dependingOn(condition));
+            frame.set(variable, assigned(value).dependingOn(condition));
         } else if (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE) {
             Value element = pop(width(opcode - Opcodes.IASTORE)).dependingOn(pop(1));
-            flow.change(context(), pop(1), Heap.ELEMENTS, element, "an array store");
+            Value array = pop(1);
+            flow.implicit().onElement(context(), array, element);
+            flow.change(context(), array, Heap.ELEMENTS, element, "an array store");
         } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
             int count = opcode < Opcodes.DUP2 ? 1 : 2;
             List<Value> top = List.copyOf(frame.subList(frame.size() - count, frame.size()));
@@ -200,7 +207,8 @@ final class MethodInterpreter {
                 flow.heap().store(array, Heap.ELEMENTS, array);
                 push(array.dependingOn(pop(operand)), 1);
             }
-            case Opcodes.ARRAYLENGTH, Opcodes.INSTANCEOF -> push(pop(1).onlySources(), 1);
+            case Opcodes.ARRAYLENGTH, Opcodes.INSTANCEOF ->
+                push(pop(1).onlySources().without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED), 1);
             case Opcodes.ATHROW -> flow.thrown(context(), pop(1).dependingOn(conditions[index]));
             default -> throw new IOException("unsupported instruction " + instruction.opcode());
         }
@@ -215,7 +223,7 @@ final class MethodInterpreter {
             case Opcodes.GETFIELD ->
                 push(flow.fields().load(context(), use, pop(1)).as(use.descriptor()), width);
             case Opcodes.PUTFIELD -> {
-                Value value = pop(width);
+                Value value = assigned(pop(width));
                 flow.fields().store(context(), use, pop(1), value);
             }
             case Opcodes.NEW -> push(flow.create(context(), use).as(Descriptor.ofClass(use.owner())), 1);
@@ -238,7 +246,7 @@ final class MethodInterpreter {
             arguments.forEach(argument -> flow.trace().use(context().site(), argument, Trace.Purpose.INSPECTED));
             returned = use.name().endsWith("Switch")
                     ? arguments.getFirst().onlySources()
-                    : flow.heap().deepSources(arguments);
+                    : flow.implicit().ofGenerated(context(), use, arguments);
         } else {
             if (use.opcode() != Opcodes.INVOKESTATIC) {
                 arguments.addFirst(pop(1));
@@ -248,7 +256,16 @@ final class MethodInterpreter {
         push(returned.as(descriptor.result()), Descriptor.slots(descriptor.result()));
     }
 
-    private void branch(Value tested) {
+    /** Returns a value that the current instruction assigns. A sum is the same in every order. */
+    private Value assigned(Value value) {
+        return value.only(Kind.PERMUTED).sources().isEmpty() || !Loops.accumulates(body.instructions(), index)
+                ? value
+                : value.without(Kind.PERMUTED);
+    }
+
+    private void branch(Value operands) {
+        // A test of each element is the same in every order. IterationOrder judges a loop that such a test ends.
+        Value tested = operands.without(Kind.PERMUTED, Kind.UNORDERED, Kind.HASHED);
         if (!tested.sources().isEmpty()) {
             control(body.controlledBy(index), tested);
         }

@@ -70,7 +70,15 @@ public record Nondeterminism(
         LOCAL_STATE("Keep the value in a state field of a replicated bean"),
         UNKNOWN(Remedies.ARGUMENT + ". " + Remedies.EFFECT + ". " + Remedies.EVERY_NODE),
         MATH("Use StrictMath"),
-        POWER("Use StrictMath");
+        POWER("Use StrictMath"),
+        /** Marks a container whose elements or keys have identity hash codes. It is no input yet. */
+        HASHED(""),
+        /** Marks a set or a map without a specified order. It is no input until code traverses it. */
+        UNORDERED(""),
+        /** A sequence in an unspecified order, or the current element of one. A sum or a sort removes this input. */
+        PERMUTED(""),
+        /** An input that a safe call takes from its JVM: an order that matters, an identity hash, a zone or a locale. */
+        IMPLICIT("");
 
         private final String remedy;
 
@@ -80,6 +88,11 @@ public record Nondeterminism(
 
         String remedy() {
             return remedy;
+        }
+
+        /** Returns whether this kind arises inside a safe call. Its warnings belong to the second set. */
+        boolean isImplicit() {
+            return compareTo(HASHED) >= 0;
         }
 
         /** Returns whether replicas get different values even if their machines and settings are the same. */

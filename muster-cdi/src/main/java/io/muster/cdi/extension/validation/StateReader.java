@@ -257,7 +257,8 @@ final class StateReader {
                 return;
             }
             Optional<Nondeterminism> input = values.initial(type.getJavaClass(), field).sources().stream()
-                    .filter(source -> source.kind() != Kind.SETTING)
+                    .filter(source ->
+                            source.kind() != Kind.SETTING && !source.kind().isImplicit())
                     .filter(source -> source.kind() != Kind.ENVIRONMENT && source.kind() != Kind.IMPLICIT_DEFAULTS)
                     .max(Comparator.comparing(source -> source.kind().alwaysDiffers()));
             if (input.isPresent() || !values.unread().isEmpty()) {

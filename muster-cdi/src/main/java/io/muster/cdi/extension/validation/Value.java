@@ -4,7 +4,9 @@ import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.bytecode.Classes;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,10 +68,21 @@ record Value(Set<HeapObject> objects, Set<Nondeterminism> sources, String type) 
         return rest.removeIf(kind::isInstance) ? new Value(rest, sources, type) : this;
     }
 
-    /** Returns this value without the sources of a kind. */
-    Value without(Nondeterminism.Kind kind) {
+    /** Returns this value without the sources of some kinds. */
+    Value without(Nondeterminism.Kind... kinds) {
+        return sources.isEmpty() ? this : filter(source -> !List.of(kinds).contains(source.kind()));
+    }
+
+    /** Returns the sources of one kind, without the objects. */
+    Value only(Nondeterminism.Kind kind) {
+        return sources.isEmpty()
+                ? NONE
+                : filter(source -> source.kind() == kind).onlySources();
+    }
+
+    private Value filter(Predicate<Nondeterminism> kept) {
         Set<Nondeterminism> rest = new LinkedHashSet<>(sources);
-        return rest.removeIf(source -> source.kind() == kind) ? new Value(objects, rest, type) : this;
+        return rest.removeIf(kept.negate()) ? new Value(objects, rest, type) : this;
     }
 
     /** Returns this value with the sources of another added. */
