@@ -102,7 +102,7 @@ class DataLossChecksTest {
     @Test
     void hashOrderAndValuesThatFailASnapshotGetWarnings() throws IOException {
         List<String> found = assertNamesHold(Tables.class);
-        assertEntry(found, "MUSTER-1122 Tables.warningOfBreak", "Create it as a LinkedHashSet", "free : seats");
+        assertEntry(found, "MUSTER-1122 Tables.warningOfBreak", "or a LinkedHashSet", "free : seats");
         assertEntry(found, "MUSTER-1137 Tables.warningOfArgument", "values of the map as Seat", "notes.put");
     }
 

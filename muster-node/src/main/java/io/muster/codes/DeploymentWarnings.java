@@ -17,6 +17,7 @@ public final class DeploymentWarnings {
     public static final String RETRIED_WRITE = "MUSTER-1143";
     public static final String CACHED_READ = "MUSTER-1144";
     public static final String LIVENESS_NEEDS_QUORUM = "MUSTER-1145";
+    public static final String PASSWORD_IN_LOG = "MUSTER-1148";
     public static final String MIXED_ZONES = "MUSTER-1150";
     public static final String EAGER_WRITE = "MUSTER-1151";
     public static final String TRANSIENT_NOT_COPIED = "MUSTER-1152";

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -120,9 +122,18 @@ class FlowCheckTest {
         assertEquals(expected, places(found), () -> String.join("\n", found));
     }
 
+    /** Returns the methods that a message is about. */
+    static Stream<String> methods(String message) {
+        return Pattern.compile("(\\w+\\.\\w+)\\(")
+                .matcher(message.replaceFirst(": .*?(The same cause|$)", " "))
+                .results()
+                .map(name -> name.group(1))
+                .distinct();
+    }
+
     private static List<String> places(List<String> found) {
         return found.stream()
-                .map(line -> line.substring(0, line.indexOf('(')))
+                .flatMap(line -> methods(line).map(method -> line.substring(0, line.indexOf("MUSTER-") + 12) + method))
                 .sorted()
                 .toList();
     }

@@ -109,7 +109,8 @@ class LocalValueCheckTest {
 
     private static List<String> places(List<String> found, String code) {
         return found.stream()
-                .map(line -> line.substring(0, line.indexOf('(')).replaceFirst(code, ""))
+                .flatMap(line -> FlowCheckTest.methods(line)
+                        .map(method -> line.substring(0, 12).replaceFirst(code, "") + method))
                 .sorted()
                 .toList();
     }

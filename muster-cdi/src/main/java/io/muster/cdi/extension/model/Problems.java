@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,9 +25,6 @@ import java.util.stream.Stream;
  * one entry, with the highest severity among them. Used only by the deploying thread.
  */
 public final class Problems {
-    /** Up to this many methods with one cause keep their own entries, because each shows another chain of calls. */
-    private static final int SEPARATE_MAX = 2;
-
     private static final Comparator<DeploymentProblem> BY_SEVERITY = Comparator.comparing(DeploymentProblem::severity);
 
     /** The problems that a change of the named type fixes, wherever that type is used. */
@@ -62,6 +60,9 @@ public final class Problems {
 
     /** The errors that a review hides without naming them. */
     private final TreeSet<DeploymentProblem> hidden = new TreeSet<>();
+
+    /** The advice that goes before all other messages, by the causes to which it applies. */
+    private final Map<String, String> leads = new HashMap<>();
 
     private final Places places;
 
@@ -200,6 +201,11 @@ public final class Problems {
         }
     }
 
+    /** Puts the first problem with one of some causes before all others, and begins it with an advice. */
+    public void lead(Collection<String> causes, String advice) {
+        causes.forEach(cause -> leads.putIfAbsent(cause, advice));
+    }
+
     /** Returns whether a member has a problem with a code. */
     public boolean has(String code, String where) {
         return found.stream().anyMatch(problem -> problem.is(code, where));
@@ -245,15 +251,17 @@ public final class Problems {
                         problem.cause(), cause -> new ArrayList<>())
                 .add(problem));
         List<String> entries = new ArrayList<>();
+        Set<String> led = new LinkedHashSet<>();
         for (List<DeploymentProblem> same : byCause.values()) {
             DeploymentProblem worst = Collections.max(same, BY_SEVERITY);
-            Map<String, DeploymentProblem> byMember = new LinkedHashMap<>();
-            same.forEach(problem -> byMember.merge(problem.where(), problem, BinaryOperator.maxBy(BY_SEVERITY)));
-            if (byMember.size() <= SEPARATE_MAX && !OF_TYPES.contains(worst.code())) {
-                byMember.values().stream()
-                        .filter(problem -> wanted.contains(problem.severity()))
-                        .forEach(problem -> entries.add(problem.toString()));
-            } else if (wanted.contains(worst.severity())) {
+            String lead = leads.get(worst.cause());
+            if (!wanted.contains(worst.severity())) {
+                continue;
+            }
+            if (lead != null && led.add(lead)) {
+                String what = lead + ". This method " + worst.what();
+                entries.add(led.size() - 1, worst.with(worst.severity(), what) + others(same, worst));
+            } else {
                 entries.add(worst + others(same, worst));
             }
         }
@@ -274,7 +282,8 @@ public final class Problems {
 
     private static String others(List<DeploymentProblem> same, DeploymentProblem shown) {
         List<String> names = same.stream()
-                .filter(problem -> !problem.where().equals(shown.where()))
+                .filter(problem -> !problem.where().equals(shown.where())
+                        || !problem.place().equals(shown.place()))
                 .map(problem -> problem.where().split(":", 2)[0]
                         + (problem.place().isEmpty() || problem.place().equals(shown.place())
                                 ? ""

@@ -90,6 +90,9 @@ final class CallModel {
         if (owner == null) {
             return context.allocate().dependingOn(verdicts.ofMissing(context, use));
         }
+        if (CallTable.hashes(use)) {
+            flow.trace().hashes.put(context.site(), use);
+        }
         Optional<Value> work = verdicts.ofWork(context, use, arguments);
         if (work.isPresent()) {
             return work.get();

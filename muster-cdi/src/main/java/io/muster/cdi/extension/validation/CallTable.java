@@ -209,6 +209,8 @@ final class CallTable {
             "java/util/(SimpleTimeZone\\.getDefault|\\w+SummaryStatistics\\.toString)",
             "java/[\\w/]+\\.(getStackTrace|printStackTrace|getAvailable\\w+|available[A-Z]\\w+)\\(");
 
+    private static final Pattern PASSWORDS = Pattern.compile("PBEKeySpec|[BS][Cc]rypt|Argon2|Password(Hash|Encoder)$");
+
     private static final Pattern TIME_CONVERSION = Pattern.compile("%[-<\\d$]*[tT]|\\{\\d+, ?(date|time)");
 
     /** The calls of services that become part of a write. */
@@ -268,6 +270,16 @@ final class CallTable {
         return text.startsWith("java/lang/String.format") || text.startsWith("java/text/MessageFormat.<init>")
                 ? constants(method).anyMatch(TIME_CONVERSION.asPredicate())
                 : ZONED.call().matcher(text).lookingAt();
+    }
+
+    /** Returns whether a call computes a digest, or belongs to an algorithm for passwords. */
+    static boolean hashes(ClassFile.Use call) {
+        return call.owner().equals("java/security/MessageDigest")
+                || (!call.owner().startsWith("java/") && isForPasswords(call));
+    }
+
+    static boolean isForPasswords(ClassFile.Use call) {
+        return PASSWORDS.matcher(call.owner()).find();
     }
 
     static boolean usesPlatform(ClassFile.Use call) {

@@ -224,7 +224,13 @@ final class CallVerdicts {
         }
         Summary summary = summary(type, use, arguments, reads);
         if (summary.doubt() != null) {
-            return unknown(context, name(type, use) + " (" + summary.doubt() + ")");
+            Value doubt = unknown(context, name(type, use) + " (" + summary.doubt() + ")");
+            Value receiver = receiver(use, arguments);
+            if (type.getName().matches("javax?\\.(sql|net|io|nio)\\..*")
+                    || (!Classes.isOfJdk(type) && (outlivesCall(receiver) || receiver.has(HeapObject.State.class)))) {
+                flow.trace().effects.addAll(doubt.sources());
+            }
+            return doubt;
         }
         Class<?> declared =
                 context.typeOf(Value.NONE.as(Descriptor.of(use.descriptor()).result()));

@@ -5,6 +5,7 @@ import io.muster.bytecode.Classes;
 import io.muster.bytecode.Opcodes;
 import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.model.Stages;
 import io.muster.cdi.extension.model.Stereotypes;
 import io.muster.cdi.extension.model.WriteAnnotations;
@@ -62,7 +63,14 @@ final class CodeCheck {
         for (Method read : table.reads().values()) {
             CodeWalk.Reach reach = untilWrites(read);
             for (String what : changes(reach)) {
-                problems.error(DeploymentErrors.READ_WRITES, table.where(read), readWrites(table, read, what));
+                String where = table.where(read);
+                problems.report(
+                        Severity.ERROR,
+                        DeploymentErrors.READ_WRITES,
+                        where,
+                        readWrites(table, read, what),
+                        "",
+                        cause(where));
             }
             if (!reach.complete()) {
                 problems.warning(
@@ -71,6 +79,11 @@ final class CodeCheck {
                         "could not be analyzed completely; the remaining code is not checked for state changes");
             }
         }
+    }
+
+    /** Returns the cause of all changes that one read makes, because one annotation fixes them. */
+    static String cause(String read) {
+        return "changes of " + read;
     }
 
     /** Returns the text of problem 1105. */

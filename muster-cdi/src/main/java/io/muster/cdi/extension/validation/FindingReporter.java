@@ -8,6 +8,7 @@ import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.codes.DeploymentErrors;
 import io.muster.codes.DeploymentWarnings;
 import java.lang.reflect.Method;
+import java.lang.reflect.Parameter;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +35,7 @@ record FindingReporter(
                         CodeCheck.readWrites(table, method, "changes the contents of " + field + " by " + operation)
                                 + ", or change a copy if the change need not last",
                         "",
-                        where + field));
+                        CodeCheck.cause(where)));
         // CodeCheck has refused the direct forms.
         if (!problems.has(DeploymentErrors.READ_WRITES, where)) {
             Stream.concat(
@@ -43,7 +44,12 @@ record FindingReporter(
                                     .map(write -> "calls the write "
                                             + write.getDeclaringClass().getSimpleName() + "." + write.getName()))
                     .forEach(what -> problems.report(
-                            certain, DeploymentErrors.READ_WRITES, where, CodeCheck.readWrites(table, method, what)));
+                            certain,
+                            DeploymentErrors.READ_WRITES,
+                            where,
+                            CodeCheck.readWrites(table, method, what),
+                            "",
+                            CodeCheck.cause(where)));
         }
         for (Nondeterminism source : findings.sources()) {
             if (source.kind() == Kind.UNKNOWN && source.field() == null) {
@@ -122,6 +128,7 @@ record FindingReporter(
             }
         });
         reportLateException();
+        reportPassword();
         if (flow.trace().startsWork && table.migrations().containsValue(method)) {
             problems.report(
                     certain,
@@ -160,7 +167,7 @@ record FindingReporter(
             case HINT -> report(Severity.WARNING, DeploymentErrors.EFFECT_IN_WRITE, source, ". " + EVERY_NODE);
             case GAUGE ->
                 report(
-                        Severity.WARNING,
+                        Severity.ADVICE,
                         DeploymentWarnings.UNKNOWN_CALL,
                         source,
                         ", but a node that loads a snapshot skips the write, so its gauge is missing or stale");
@@ -187,6 +194,30 @@ record FindingReporter(
                 table.where(method),
                 "uses " + source.what() + " in " + source.chain() + consequence + ". "
                         + source.fix().remedy() + Remedies.ACCEPT);
+    }
+
+    /** Advises against hashing a password in a write, whose arguments every node keeps in its log. */
+    private void reportPassword() {
+        boolean named = Stream.concat(
+                        Stream.of(method.getParameters()).map(Parameter::getName),
+                        flow.trace().loads.stream()
+                                .filter(load -> load.holder().has(Heap.HeapObject.Given.class))
+                                .map(Trace.Load::slot))
+                .anyMatch(name -> name.matches("(?i).*(passw|pwd|passphrase).*"));
+        flow.trace().hashes.forEach((site, call) -> {
+            if (method.getParameterCount() > 0
+                    && !site.chain().reviewed()
+                    && (named || CallTable.isForPasswords(call))) {
+                problems.report(
+                        Severity.ADVICE,
+                        DeploymentWarnings.PASSWORD_IN_LOG,
+                        table.where(method),
+                        "hashes a password, but the arguments of a write enter the log of every node as they are. Hash"
+                                + " it in the caller, and pass only the hash" + Remedies.ACCEPT,
+                        "",
+                        "password in " + table.where(method));
+            }
+        });
     }
 
     private void reportLateException() {

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -264,6 +265,7 @@ public final class LocalValueCheck {
             new IdentityCheck(analysis.flow(), table.where(method), certain, problems).inBean(method);
             effects.add(bean.javaClass(), effect);
         });
+        adviseSplit();
         if (releases == ReleaseKey.Mode.OFF) {
             new FirstValueCheck(bean, local).checkInputs(problems, certain, "Remove muster.release=off");
         }
@@ -273,6 +275,32 @@ public final class LocalValueCheck {
                         DeploymentWarnings.NOT_ANALYZED,
                         CallChain.simpleName(type),
                         "has initialization code that is not checked for determinism. Review it yourself"));
+    }
+
+    /** Tells a class whose writes do I/O to give up its state, which fixes all those calls at once. */
+    private void adviseSplit() {
+        Set<String> causes = new HashSet<>();
+        Set<String> fields = new TreeSet<>();
+        Set<String> methods = new TreeSet<>();
+        analyses.forEach((method, analysis) -> {
+            Trace trace = analysis.flow().trace();
+            if (!trace.changedState.isEmpty()) {
+                fields.addAll(trace.changedState);
+                methods.add(method.getName());
+            }
+            analysis.findings().sources().stream()
+                    .filter(source -> source.kind().isEffect() || trace.effects.contains(source))
+                    .forEach(source -> Stream.of(certain, Severity.WARNING)
+                            .map(source::cause)
+                            .forEach(causes::add));
+        });
+        if (!fields.isEmpty() && bean.own() == null) {
+            problems.lead(
+                    causes,
+                    "its class mixes state with I/O. Move the fields " + String.join(", ", fields) + ", and what "
+                            + String.join(", ", methods) + " do to them, into a bean of their own with @Replicated"
+                            + " methods. Keep the I/O here, without @Replicated, and inject that bean");
+        }
     }
 
     /** Checks what leaves the bean. Returns the reads that change the state only through what they hand over. */

@@ -90,6 +90,11 @@ public record Nondeterminism(
             return remedy;
         }
 
+        /** Returns whether a call of this kind is known to do I/O. */
+        boolean isEffect() {
+            return this == FILES || this == IO || this == HTTP || this == SEND;
+        }
+
         /** Returns whether this kind arises inside a safe call. Its warnings belong to the second set. */
         boolean isImplicit() {
             return compareTo(HASHED) >= 0;
@@ -128,6 +133,11 @@ public record Nondeterminism(
 
     /** Reports this input at the place of its fix. */
     void report(Problems problems, Severity severity, String code, String where, String text) {
-        problems.report(severity, code, where, text, fix.place(), fix.cause());
+        problems.report(severity, code, where, text, fix.place(), cause(severity));
+    }
+
+    /** Returns a text that is equal for all uses of one field, and for all calls of one method. */
+    String cause(Severity severity) {
+        return field == null ? severity + what + fix.remedy() : fix.cause();
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.cdi.extension.validation;
 
+import io.muster.bytecode.ClassFile;
 import io.muster.cdi.extension.validation.CallChain.Site;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.release.ContextUse;
@@ -99,6 +100,12 @@ final class Trace {
 
     /** The lines that hand over code which certainly changes the state later. */
     final Set<String> handedOver = new LinkedHashSet<>();
+
+    /** The calls that compute a digest or the hash of a password. */
+    final Map<Site, ClassFile.Use> hashes = new LinkedHashMap<>();
+
+    /** The unknown calls that go to a collaborator or a device. */
+    final Set<Nondeterminism> effects = new LinkedHashSet<>();
 
     /** The stores of a bean in an object that is no bean. */
     final Set<Store> storedBeans = new LinkedHashSet<>();

@@ -1,0 +1,123 @@
+package io.muster.lite;
+
+import static io.muster.lite.StrictnessTest.heads;
+import static io.muster.lite.StrictnessTest.messages;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.cdi.Container;
+import io.muster.cdi.Replicated;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Each cause gets one message with all its places, and the change that fixes most comes first. */
+@Tag("slow")
+class OneMessageTest {
+    @ApplicationScoped
+    public static class Stamps {
+        private final List<Instant> all = new ArrayList<>();
+        private Instant last;
+        private int count;
+
+        @Replicated
+        public void open() {
+            all.add(Instant.now());
+            last = Instant.now();
+        }
+
+        @Replicated
+        public void close() {
+            all.add(Instant.now());
+        }
+
+        public Instant reset() {
+            all.clear();
+            count++;
+            return count > 1 ? last : null;
+        }
+    }
+
+    @Test
+    void oneMessageNamesAllPlacesOfACause() {
+        List<String> found = messages("error", Stamps.class);
+        assertEquals(
+                List.of("error MUSTER-1105 Stamps.reset", "error MUSTER-1121 Stamps.close"),
+                heads("error", Stamps.class));
+        assertEquals(
+                3,
+                Pattern.compile("\\.java:\\d+")
+                        .matcher(found.getLast())
+                        .results()
+                        .count(),
+                found::toString);
+    }
+
+    @ApplicationScoped
+    public static class Uploads {
+        private final List<String> names = new ArrayList<>();
+
+        @Replicated
+        public void add(String name) {
+            names.add(name + Instant.now());
+        }
+
+        @Replicated
+        public void upload(String name) throws IOException {
+            Files.writeString(Path.of(name), name);
+            names.add(name);
+        }
+    }
+
+    @Test
+    void aClassThatMixesStateWithIoIsFirstToldToSplit() {
+        String refusal = assertThrows(
+                        RuntimeException.class,
+                        () -> Container.with(Map.of("muster.checks.determinism", "strict-2"), Uploads.class))
+                .toString();
+        String first = refusal.lines()
+                .filter(line -> line.startsWith("  MUSTER-"))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(
+                first.contains(
+                        "Move the fields Uploads.names, and what add, upload do to them, into a bean of their own"),
+                refusal);
+    }
+
+    @ApplicationScoped
+    public static class Accounts {
+        private final List<byte[]> hashes = new ArrayList<>();
+
+        @Replicated
+        public void enrol(String password) throws NoSuchAlgorithmException {
+            hashes.add(digest(password));
+        }
+
+        @Replicated
+        public void index(String document) throws NoSuchAlgorithmException {
+            hashes.add(digest(document));
+        }
+
+        private static byte[] digest(String text) throws NoSuchAlgorithmException {
+            return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    @Test
+    void aPasswordBelongsInNoArgument() {
+        assertEquals(List.of("warning MUSTER-1148 Accounts.enrol"), heads("strict-2", Accounts.class));
+    }
+}
