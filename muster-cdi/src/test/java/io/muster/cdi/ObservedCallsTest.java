@@ -1,5 +1,6 @@
 package io.muster.cdi;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import io.muster.cdi.service.ServiceRuntime;
 import io.muster.service.internal.problems.ProblemMonitor;
 import io.muster.testing.Sim;
 import io.muster.testing.proxy.FreePort;
+import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.net.URL;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +84,60 @@ class ObservedCallsTest {
                     "ObservedCallsTest.makeMistakes")) {
                 assertTrue(listed.contains(text), listed);
             }
+        }
+    }
+
+    @ApplicationScoped
+    public static class Leaking {
+        static final Map<String, Runnable> HOOKS = new ConcurrentHashMap<>();
+
+        private final List<Game> games = new ArrayList<>(List.of(new Game()));
+
+        @PostConstruct
+        void leak() {
+            // The analysis does not follow an element through this helper.
+            Game game = Iterables.getLast(games);
+            HOOKS.put("move", () -> game.moves++);
+        }
+
+        @Replicated
+        public void add() {
+            games.add(new Game());
+        }
+
+        @Replicated
+        public void addAndFail() {
+            add();
+            Integer.parseInt("no number");
+        }
+
+        public int size() {
+            return games.size();
+        }
+    }
+
+    @Test
+    void aChangeBetweenTwoCallsIsListedAndFailsOnlyUnderStrict2() {
+        try (Warnings warnings = new Warnings();
+                Container container = Container.with(STRICT, Leaking.class)) {
+            Leaking bean = container.get(Leaking.class);
+            bean.add();
+            assertThrows(NumberFormatException.class, bean::addAndFail);
+            assertEquals(3, bean.size());
+            bean.add();
+            assertEquals(List.of(), warnings.with("MUSTER-1147"));
+            Leaking.HOOKS.get("move").run();
+            bean.add();
+            assertEquals(5, bean.size());
+            assertTrue(problems(container).contains("MUSTER-1147 Leaking.games: has changed between two calls"));
+        }
+        try (Container container = Container.with(Map.of("muster.checks.determinism", "strict-2"), Leaking.class)) {
+            Leaking bean = container.get(Leaking.class);
+            assertEquals(1, bean.size());
+            Leaking.HOOKS.get("move").run();
+            assertTrue(assertThrows(IllegalStateException.class, bean::size)
+                    .getMessage()
+                    .startsWith("MUSTER-1147"));
         }
     }
 

@@ -29,12 +29,16 @@ final class DeploymentMessages {
 
     /** Asserts that an entry has a text, and names the source line that has {@code code}. */
     static void assertEntry(List<String> found, String start, String text, String code) throws IOException {
-        String entry = found.stream()
-                .filter(line -> line.contains(start))
+        // A member can also be among the further places of a cause.
+        String prefix = start.substring(0, start.lastIndexOf(' ') + 1);
+        String member = start.substring(prefix.length());
+        String entry = Stream.concat(
+                        found.stream().filter(line -> line.contains(start)),
+                        found.stream().filter(line -> line.contains(prefix) && line.contains(" " + member + "(")))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(start + " is not in " + found));
         Matcher place = Pattern.compile("\\((\\w+\\.java):(\\d+)\\)").matcher(entry);
-        assertTrue(entry.contains(text) && place.find(), entry);
+        assertTrue(entry.contains(text) && place.find(entry.indexOf(member)), entry);
         String line = Files.readAllLines(Path.of("src/test/java/io/muster/lite", place.group(1)))
                 .get(Integer.parseInt(place.group(2)) - 1);
         assertTrue(line.contains(code), entry + " names " + line);

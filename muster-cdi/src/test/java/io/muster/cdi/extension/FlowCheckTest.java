@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cdi.Container;
 import io.muster.cdi.extension.model.Problems;
+import io.muster.cdi.extension.model.Severity;
 import io.muster.cdi.extension.validation.DeploymentReader;
 import io.muster.cdi.extension.validation.LocalValueCheck;
 import io.smallrye.config.PropertiesConfigSource;
@@ -54,10 +55,10 @@ class FlowCheckTest {
         List<String> found = problems(NondeterministicBeans.Diverging.class, "error");
         assertOnePerMethod("error MUSTER-1121", NondeterministicBeans.Diverging.class, found);
         assertHas(
-                found,
+                check(NondeterministicBeans.Diverging.class, "error").each(Severity.HAZARD),
                 "uses UUID.randomUUID() in Diverging.deep -> Ids.next -> Ids.random, which can differ between"
                         + " replicas and affects the state field Shop.names. Write Replayable.randomUUID() instead.");
-        assertHas(found, "affects the result. Write Replayable.now() instead");
+        assertHas(found, "affects the result. Write Replayable.clock().millis() instead");
     }
 
     @Test
@@ -138,7 +139,7 @@ class FlowCheckTest {
                 .toList();
     }
 
-    private static List<String> problems(Class<?> bean, String determinism) {
+    private static Problems check(Class<?> bean, String determinism) {
         Map<String, String> properties = Map.of("muster.preset", "testing", "muster.checks.determinism", determinism);
         Config config = new SmallRyeConfigBuilder()
                 .withSources(new PropertiesConfigSource(properties, "test", 500))
@@ -148,6 +149,11 @@ class FlowCheckTest {
         DeploymentReader reader = new DeploymentReader(manager, config, problems);
         reader.read(List.of(manager.createAnnotatedType(bean)), List.of());
         LocalValueCheck.check(reader.model(), manager, problems);
+        return problems;
+    }
+
+    private static List<String> problems(Class<?> bean, String determinism) {
+        Problems problems = check(bean, determinism);
         List<String> found = new ArrayList<>();
         problems.warnings().forEach(line -> found.add("warning " + line));
         problems.rejection().ifPresent(rejection -> rejection.problems().forEach(line -> found.add("error " + line)));

@@ -135,6 +135,9 @@ public final class BeanStateMachine
         if (method.takesContext()) {
             arguments[arguments.length - 1] = context;
         }
+        if (observer != null) {
+            observer.beforeApply(call.command().bean());
+        }
         Rollback undo = method.rollback() ? state.newRollback() : null;
         rollback = undo;
         rolledBack = false;
@@ -397,10 +400,17 @@ public final class BeanStateMachine
         if (tainted != null) {
             throw new IllegalStateException(tainted + ". Restart this node");
         }
+        beforeLoad();
         boolean unused = state.isUnused();
         state.load(from);
         if (!unused || !state.isUnused()) {
             events.loaded();
+        }
+    }
+
+    private void beforeLoad() {
+        if (observer != null && !beans.isEmpty()) {
+            observer.forget(beans.getFirst().group());
         }
     }
 
@@ -506,6 +516,7 @@ public final class BeanStateMachine
 
         @Override
         public Precopy.Loaded loadPrecopy(InputStream in) {
+            beforeLoad();
             return Precopy.load(in, state.plainStates());
         }
 
@@ -532,6 +543,7 @@ public final class BeanStateMachine
 
         @Override
         public List<String> adopt(Load load, @Nullable ApplyContext context) throws IOException {
+            beforeLoad();
             return state.adopt(load, context);
         }
 

@@ -3,6 +3,7 @@ package io.muster.cdi.extension.replica;
 import io.muster.Preset;
 import io.muster.cdi.extension.model.BeanMethod;
 import io.muster.cdi.extension.model.CdiKeys;
+import io.muster.cdi.extension.model.ClassMembers;
 import io.muster.cdi.extension.model.Deployment;
 import io.muster.cdi.extension.model.ReplicatedBean;
 import io.muster.cdi.extension.model.Reviews;
@@ -14,6 +15,7 @@ import io.muster.codes.DeploymentWarnings;
 import io.muster.platform.ReplayScope;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.lang.reflect.AnnotatedElement;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,11 +28,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks in development and in tests what the analysis cannot prove: a read leaves the state unchanged, the state after
+ * Checks in development and in tests what the analysis cannot prove: only a write changes the state, the state after
  * a write survives saving and loading, and a caller drops no changed copy. Thread-safe.
  *
  * <p>It looks only at small states. Each method has a budget of values, after which only a sample of its calls is
@@ -54,6 +57,15 @@ public final class CallObserver {
     /** The writes whose last checked result was a stored object. */
     private final Set<String> returnStored = ConcurrentHashMap.newKeySet();
 
+    /** For each group, the digests of its fields after the last call, if that call was checked. */
+    private final Map<String, Map<String, Long>> lastDigests = new ConcurrentHashMap<>();
+
+    /** The groups in which a review accepts changes outside of writes. */
+    private final Set<String> exempt;
+
+    /** Whether such a change fails a test, and not only gets listed. */
+    private final boolean failsBetweenCalls;
+
     /** Copies the result of a read, as its caller gets it. */
     public interface Copier {
         /** Returns a supplier of the copy. */
@@ -71,6 +83,18 @@ public final class CallObserver {
                         DeploymentErrors.COPY_CHANGED,
                         DeploymentWarnings.VALUE_NOT_STORABLE)
                 : Reviews.ALL;
+        this.failsBetweenCalls = fails && exact;
+        Reviews ofChanges = Reviews.naming(DeploymentErrors.CHANGE_OUTSIDE_WRITE);
+        this.exempt = deployment.beans().stream()
+                .filter(bean -> Stream.of(
+                                Stream.<AnnotatedElement>of(bean.javaClass()),
+                                ClassMembers.fields(bean.javaClass()),
+                                ClassMembers.methods(bean.javaClass()).stream(),
+                                Stream.of(bean.javaClass().getDeclaredConstructors()))
+                        .flatMap(members -> members)
+                        .anyMatch(ofChanges::covers))
+                .map(ReplicatedBean::group)
+                .collect(Collectors.toSet());
         this.copies = new CopyObserver(
                 message -> add(message, message), exact ? Reviews.naming(DeploymentErrors.COPY_CHANGED) : Reviews.ALL);
     }
@@ -90,7 +114,11 @@ public final class CallObserver {
 
     /** Returns the findings if they must fail a test. */
     public List<String> failures() {
-        return fails ? findings() : List.of();
+        return findings().stream().filter(this::failsTest).toList();
+    }
+
+    private boolean failsTest(String finding) {
+        return finding.startsWith(DeploymentErrors.CHANGE_OUTSIDE_WRITE) ? failsBetweenCalls : fails;
     }
 
     /** Runs a read under the shared lock, and returns a supplier of the copy of its result. */
@@ -98,14 +126,20 @@ public final class CallObserver {
             ReplicatedBean<?> bean, BeanMethod method, ReplicaScope.Body read, Copier copier) throws Throwable {
         Contents state = smallState(bean, method);
         if (state == null) {
+            if (reviews.covers(method.invoker().method())) {
+                forget(bean.group());
+            }
             return copier.copy(read.run());
         }
         Map<String, Long> before = digests(bean);
+        checkUnchanged(bean, lastDigests.get(bean.group()), before);
         Object result;
         try {
             result = read.run();
         } finally {
-            digests(bean).forEach((field, digest) -> {
+            Map<String, Long> after = digests(bean);
+            lastDigests.put(bean.group(), after);
+            after.forEach((field, digest) -> {
                 if (!digest.equals(before.get(field))) {
                     add(
                             method.where() + field,
@@ -119,6 +153,34 @@ public final class CallObserver {
             copies.watch(method.where(), bean.javaClass(), CopyObserver.storedParts(result, copy, state));
         }
         return () -> copy;
+    }
+
+    /** Checks on the applier that the state is as the last call has left it. It changes nothing and throws nothing. */
+    void beforeApply(ReplicatedBean<?> bean) {
+        Map<String, Long> last = lastDigests.remove(bean.group());
+        if (last != null) {
+            checkUnchanged(bean, last, ReplayScope.outside(() -> digests(bean)));
+        }
+    }
+
+    /** Records that Muster itself replaces the state of a group. */
+    void forget(String group) {
+        lastDigests.remove(group);
+    }
+
+    private void checkUnchanged(ReplicatedBean<?> bean, @Nullable Map<String, Long> last, Map<String, Long> now) {
+        if (last == null || exempt.contains(bean.group())) {
+            return;
+        }
+        now.forEach((field, digest) -> {
+            if (!digest.equals(last.get(field))) {
+                add(
+                        DeploymentErrors.CHANGE_OUTSIDE_WRITE + field,
+                        DeploymentErrors.CHANGE_OUTSIDE_WRITE + " " + field + ": has changed between two calls, on one"
+                                + " replica only. Look for a timer, a thread or a listener that reaches it, and make"
+                                + " that change in a write");
+            }
+        });
     }
 
     /** Checks the state that a write has left, on the applier. It changes nothing and throws nothing. */
@@ -137,6 +199,10 @@ public final class CallObserver {
             try {
                 saved.checkFields();
                 fields(bean).forEach((field, value) -> checkCopy(method, field, value));
+                // A result that cannot be encoded still rolls such a write back.
+                if (!(method instanceof BeanMethod.WriteMethod write && write.rollback())) {
+                    lastDigests.put(bean.group(), digests(bean));
+                }
             } catch (NotEncodableException e) {
                 addUnsavable(method, e.path(), "cannot be saved: " + e.getMessage());
             } catch (RuntimeException | StackOverflowError | LinkageError e) {
@@ -235,7 +301,7 @@ public final class CallObserver {
         fields(bean).forEach((field, value) -> {
             try {
                 digests.merge(field.id(), field.codec().digestOfState(value), Long::sum);
-            } catch (RuntimeException reportedAfterItsWrite) {
+            } catch (RuntimeException | StackOverflowError | LinkageError reportedAfterItsWrite) {
                 digests.putIfAbsent(field.id(), 0L);
             }
         });
@@ -245,7 +311,7 @@ public final class CallObserver {
     private void add(String cause, String message) {
         if (findings.size() < FINDINGS_MAX && findings.putIfAbsent(cause, message) == null) {
             LOG.log(Level.WARNING, message);
-            if (fails) {
+            if (failsTest(message)) {
                 unthrown.add(message);
             }
         }
