@@ -1,6 +1,7 @@
 package io.muster.generated;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.ServiceException;
@@ -87,7 +88,7 @@ abstract class GeneratedBeansCheck {
         Files.writeString(
                 Files.createDirectories(directory.resolve("library/META-INF"))
                         .resolve("microprofile-config.properties"),
-                CHECKS + "=" + System.getProperty(CHECKS, "strict"));
+                CHECKS + "=" + System.getProperty(CHECKS, "strict-2"));
         int count = seeds.count();
         // Each front end gets other programs, unless seeds are given.
         long first = seeds.first() + (lite && seeds.fixed() ? count : 0);
@@ -184,6 +185,8 @@ abstract class GeneratedBeansCheck {
                 Warnings warnings = new Warnings()) {
             Thread.currentThread().setContextClassLoader(loader);
             List<Transcript> seen = replicated(programs, loader);
+            // No answer could show this mistake, because the run ends before a timer fires.
+            assertNotEquals(Mistake.BACKGROUND_CHANGE, programs.getFirst().mistake(), "the program is accepted");
             for (int i = 0; i < programs.size(); i++) {
                 assertEquals(plain(programs.get(i)).answers(), seen.get(i).answers());
             }

@@ -12,7 +12,30 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
     record Shape(Hierarchy hierarchy, View view, Style style, String visibility, boolean overloaded) {}
 
     /** Where the id of an item comes from, how it reaches the state, and what else the call uses. */
-    record Flow(Source source, Way way, Collaborator collaborator) {}
+    record Flow(Source source, Way way, Collaborator collaborator, Background background) {}
+
+    /**
+     * Code that runs without a call: a statement for the {@code @PostConstruct} method of the bean, and one for that of
+     * its caller. Its action {@code $act} changes the state only by mistake.
+     */
+    enum Background {
+        TIMER("CompletableFuture.delayedExecutor(1, TimeUnit.DAYS).execute(() -> $act);", ""),
+        INNER_TASK(
+                "CompletableFuture.delayedExecutor(1, TimeUnit.DAYS).execute(new TimerTask() { public void run() { $act; } });",
+                ""),
+        THREAD("Thread.ofVirtual().unstarted(() -> $act);", ""),
+        LISTENER("ids.listen(() -> $act);", ""),
+        STATIC_HOOK("Ids.hook = () -> $act;", ""),
+        STARTUP("", "$act;");
+
+        final String inBean;
+        final String inCaller;
+
+        Background(String inBean, String inCaller) {
+            this.inBean = inBean;
+            this.inCaller = inCaller;
+        }
+    }
 
     enum Hierarchy {
         OWN,
@@ -130,7 +153,8 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
         RETURNED_RESULT,
         COLLABORATOR_IN_WRITE,
         READ_ARGUMENT,
-        IDENTITY
+        IDENTITY,
+        BACKGROUND_CHANGE
     }
 
     static Program of(long seed) {
@@ -144,7 +168,7 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
         Mistake mistake =
                 switch (random.nextInt(8)) {
                     case 0 -> Mistake.LOCAL_VALUE;
-                    case 3 -> Mistake.COLLABORATOR_IN_WRITE;
+                    case 3 -> random.nextBoolean() ? Mistake.COLLABORATOR_IN_WRITE : Mistake.BACKGROUND_CHANGE;
                     case 1, 2 -> pick(random, Mistake.values());
                     default -> Mistake.NONE;
                 };
@@ -153,7 +177,10 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
                 shape,
                 pick(random, Role.values()),
                 new Flow(
-                        pick(random, Source.values()), pick(random, Way.values()), pick(random, Collaborator.values())),
+                        pick(random, Source.values()),
+                        pick(random, Way.values()),
+                        pick(random, Collaborator.values()),
+                        pick(random, Background.values())),
                 pick(random, Seeds.values()),
                 pick(random, Stored.values()),
                 mistake);

@@ -25,6 +25,7 @@ record ProgramSource(Program program, boolean redeclares) {
         import java.lang.annotation.*;
         import java.time.*;
         import java.util.*;
+        import java.util.concurrent.*;
         import java.util.function.*;
             import vendor.Library.*;
         """;
@@ -59,6 +60,9 @@ record ProgramSource(Program program, boolean redeclares) {
         interface Stamp { default void apply(Item item) { item.setId($id); } }
         @ApplicationScoped class Ids {
             static int calls;
+            static Runnable hook;
+            final List<Runnable> listeners = new ArrayList<>();
+            void listen(Runnable listener) { listeners.add(listener); }
             static int count() { return ++calls; }
             static String next() { return $id; }
             static void fill(Item item) { item.setId($id); }
@@ -96,8 +100,16 @@ record ProgramSource(Program program, boolean redeclares) {
         Collaborator other = program.flow().collaborator();
         boolean misplaced = has(Mistake.COLLABORATOR_IN_WRITE);
         Program.Source source = program.flow().source();
+        Program.Background background = program.flow().background();
+        boolean changes = has(Mistake.BACKGROUND_CHANGE);
         return "package shop.p" + program.seed() + ";\n" + IMPORTS
                 + text.replace("$field", other.field())
+                        .replace(
+                                "$behindBean",
+                                background.inBean.replace("$act", changes ? "raise(\"a\")" : "items.size()"))
+                        .replace(
+                                "$behindCaller",
+                                background.inCaller.replace("$act", changes ? "api.raise(\"a\")" : "bean.size()"))
                         .replace("$intoBean", other.injectInto("bean"))
                         .replace("$intoCaller", other.injectInto("it"))
                         .replace("$inWrite", when(misplaced, other.statement) + other.harmless)
@@ -191,7 +203,7 @@ record ProgramSource(Program program, boolean redeclares) {
                 + (program.seeds() == Seeds.CONSTANT ? "\"1\"" : "\"\" + UUID.randomUUID()") + "));";
         return """
             public $Bean() { %s }
-            @PostConstruct void fill() { %s }
+            @PostConstruct void fill() { %s $behindBean }
             static $Bean plain() {
                     $Bean bean = new $Bean(); bean.ids = new Ids(); $intoBean bean.fill(); return bean;
                 }
@@ -249,6 +261,7 @@ record ProgramSource(Program program, boolean redeclares) {
                 @Inject Event<Raised> events;
                 @Inject jakarta.enterprise.context.control.RequestContextController requests;
                     $field
+                    @PostConstruct void start() { $behindCaller }
                     public static Caller plain() {
                         Caller it = new Caller(); it.api = it.bean = $Bean.plain(); $intoCaller return it;
                     }
