@@ -49,6 +49,12 @@ final class EntranceBeans {
             action.accept("first");
         }
 
+        Runnable sink;
+
+        void load() {
+            sink.run();
+        }
+
         void routed() {
             timers.clear();
         }
@@ -197,6 +203,12 @@ final class EntranceBeans {
         }
 
         @Inject
+        public void warningUsedAtOnce() {
+            bus.sink = seen::clear;
+            bus.load();
+        }
+
+        @Inject
         public void harmless() {
             pool.execute(() -> ticks += seen.size());
             pool.execute(() -> new ArrayList<>(seen.keySet()).clear());
@@ -296,6 +308,14 @@ final class EntranceBeans {
         @Replicated
         public void warningKeepsTransientBean(Line line) {
             line.cached = prices;
+            lines.add(line);
+        }
+
+        @Replicated
+        public void warningLendsBean(Line line) {
+            line.prices = prices;
+            line.cents = line.prices.of("a");
+            line.prices = null;
             lines.add(line);
         }
 

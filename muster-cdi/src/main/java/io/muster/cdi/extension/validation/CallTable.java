@@ -209,7 +209,8 @@ final class CallTable {
             "java/util/(SimpleTimeZone\\.getDefault|\\w+SummaryStatistics\\.toString)",
             "java/[\\w/]+\\.(getStackTrace|printStackTrace|getAvailable\\w+|available[A-Z]\\w+)\\(");
 
-    private static final Pattern PASSWORDS = Pattern.compile("PBEKeySpec|[BS][Cc]rypt|Argon2|Password(Hash|Encoder)$");
+    private static final Pattern PASSWORDS =
+            Pattern.compile("PBEKeySpec|[BS][Cc]rypt|Argon2|identitystore/.*Hash|PasswordEncoder$");
 
     private static final Pattern TIME_CONVERSION = Pattern.compile("%[-<\\d$]*[tT]|\\{\\d+, ?(date|time)");
 
@@ -267,7 +268,7 @@ final class CallTable {
     /** Returns whether a safe call uses the default zone. It takes the same as {@link #usesDefaults}. */
     static boolean usesDefaultZone(ClassFile.Use call, List<Instruction> method) {
         String text = call.owner() + "." + call.method();
-        return text.startsWith("java/lang/String.format") || text.startsWith("java/text/MessageFormat.<init>")
+        return (text.startsWith("java/lang/String.format") || text.startsWith("java/text/MessageFormat.<init>"))
                 ? constants(method).anyMatch(TIME_CONVERSION.asPredicate())
                 : ZONED.call().matcher(text).lookingAt();
     }

@@ -45,7 +45,7 @@ final class DataFlow {
     private final ImplicitInputs implicit = new ImplicitInputs(this);
     private final IterationOrder iteration = new IterationOrder(this, implicit);
     private final FieldModel fields;
-    private final CallModel calls;
+    private CallModel calls;
     private final Map<Visit, Value> visited = new HashMap<>();
 
     private final Map<String, String> changes = new LinkedHashMap<>();
@@ -182,6 +182,20 @@ final class DataFlow {
      * @throws IOException if their code is unreadable or too large
      */
     Findings analyze(List<Entry> entries) throws IOException {
+        try {
+            return analyzeFully(entries);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // The implicit inputs must not cost a program the analysis with which it has deployed so far.
+            if (!implicit.stop()) {
+                throw e;
+            }
+            steps = 0;
+            calls = new CallModel(this, local);
+            return analyzeFully(entries);
+        }
+    }
+
+    private Findings analyzeFully(List<Entry> entries) throws IOException {
         List<CallChain> chains = entries.stream()
                 .map(entry -> new CallChain(
                         entry.owner(),

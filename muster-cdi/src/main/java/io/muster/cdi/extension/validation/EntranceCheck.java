@@ -145,7 +145,7 @@ final class EntranceCheck {
                         ? field.getType()
                         : TypeVariables.erasure(contents.getLast());
                 boolean whole = held.value().has(HeapObject.Bean.class) && !as.isInterface();
-                boolean later = !isUsedByWrites(field) && (!whole || isWrittenThrough(flow, field));
+                boolean later = !isUsedInside(flow, held) && (!whole || isWrittenThrough(flow, field));
                 found.add(new Handover(
                         held.site(), held.value(), as, "the field " + FieldModel.name(field), later, LISTENER));
             }
@@ -192,8 +192,11 @@ final class EntranceCheck {
                                         && owner.isAssignableFrom(created.type())));
     }
 
-    private boolean isUsedByWrites(Field field) {
-        return writes.stream().flatMap(write -> write.sites().instructions()).anyMatch(each -> reads(each, field));
+    /** Returns whether a write, or the code that fills a field, also loads that field in another method. */
+    private boolean isUsedInside(DataFlow flow, Trace.Held held) {
+        return Stream.concat(Stream.of(flow), writes.stream())
+                .flatMap(each -> each.sites().instructionsBeside(held.site().chain()))
+                .anyMatch(each -> reads(each, held.field()));
     }
 
     private static boolean reads(Instruction instruction, Field field) {

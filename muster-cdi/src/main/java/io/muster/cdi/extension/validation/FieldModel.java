@@ -211,7 +211,7 @@ final class FieldModel {
                     .add(new Trace.Store(context.site(), target, name(field), value, field.getGenericType()));
         }
         if (owners(holder, field).isEmpty()) {
-            flow.trace().keep(new Trace.Store(context.site(), holder, slot(field), value, field.getGenericType()));
+            flow.trace().keep(new Trace.Store(context.site(), holder, slot(field), value, field.getType()));
         }
         if (!owners(holder, field).isEmpty() && !isState(holder, field)) {
             assign(context, field, value);

@@ -116,7 +116,11 @@ final class Heap {
 
     /** Returns whether a value may refer to a part of the state when the analyzed call has ended. */
     boolean isKept(Value value) {
-        return value.has(HeapObject.State.class) || !Collections.disjoint(reachable(kept), value.objects());
+        return isKept(value, slot -> true);
+    }
+
+    boolean isKept(Value value, Predicate<String> through) {
+        return value.has(HeapObject.State.class) || !Collections.disjoint(reachable(kept, through), value.objects());
     }
 
     /** Returns the objects of a value and all that they contain. */

@@ -28,6 +28,7 @@ final class ImplicitInputs {
     private final DataFlow flow;
     private final Set<Nondeterminism> zones = new HashSet<>();
     private boolean setsZone;
+    private boolean stopped;
 
     ImplicitInputs(DataFlow flow) {
         this.flow = flow;
@@ -36,7 +37,15 @@ final class ImplicitInputs {
     /** Returns whether the analysis follows these inputs. A library has paths that an application never takes. */
     boolean isTraced() {
         return (flow.role() == DataFlow.Role.WRITE || flow.isInitializing())
-                && !flow.application().libraries();
+                && !flow.application().libraries()
+                && !stopped;
+    }
+
+    /** Ends the tracing, and returns whether it was on. */
+    boolean stop() {
+        boolean traced = isTraced();
+        stopped = true;
+        return traced;
     }
 
     /** Returns whether an input is the zone of a format or a calendar, and the analyzed code sets a zone. */
@@ -63,7 +72,7 @@ final class ImplicitInputs {
                     "Name the locale, such as Locale.ROOT, or pass the value as an argument");
         } else if (call.name().matches("hash|hashCode|deepHashCode")) {
             input = operands.stream()
-                    .filter(each -> call.name().equals("hash") || call.type() == Arrays.class
+                    .filter(each -> (call.name().equals("hash") || call.type() == Arrays.class)
                             ? hasMark(each)
                             : isHashed(context, each))
                     .findFirst()

@@ -153,7 +153,7 @@ record IterationOrder(DataFlow flow, ImplicitInputs implicit) {
         if (forgets) {
             flow.heap()
                     .reorder(
-                            call.name().equals("sort") && !call.onContainer()
+                            call.isStatic(JdkModel.STATIC_MUTATORS)
                                     ? arguments.getFirst()
                                     : call.name().matches("sort|<init>|\\w+All") ? receiver : result);
             result = result.without(Kind.PERMUTED);
@@ -300,15 +300,7 @@ record IterationOrder(DataFlow flow, ImplicitInputs implicit) {
             return Value.NONE;
         }
         Value first = call.arguments().isEmpty() ? Value.NONE : call.arguments().getFirst();
-        boolean maps = first.has(HeapObject.Lambda.class) && call.name().matches("map|\\w+Map|groupingBy\\w*");
-        Class<?> given = maps ? resultOf(context, first) : context.typeOf(first);
-        boolean hashed = given != null && given.isArray() && !maps && !fills
-                ? implicit.hasMark(first)
-                        || (given != Object[].class && ImplicitInputs.hasIdentityHash(given.componentType()))
-                : maps
-                        ? given != null && given != Object.class && ImplicitInputs.hasIdentityHash(given)
-                        : implicit.isHashed(context, first)
-                                || (!fills && !call.name().equals("values") && implicit.hasMark(call.receiver()));
+        boolean hashed = getsHashed(call, first, fills);
         Value marks = hashed ? implicit.hashed(context) : Value.NONE;
         ClassFile.Use maker = call.name().equals("collect")
                 ? flow.sites()
@@ -341,13 +333,23 @@ record IterationOrder(DataFlow flow, ImplicitInputs implicit) {
         return fills ? Value.NONE : marks;
     }
 
-    private static @Nullable Class<?> resultOf(Context context, Value function) {
-        return function.objects().iterator().next() instanceof HeapObject.Lambda lambda
-                ? context.typeOf(Value.NONE.as(
-                        lambda.target().name().equals("<init>")
-                                ? Descriptor.ofClass(lambda.target().owner())
-                                : Descriptor.of(lambda.target().descriptor()).result()))
-                : null;
+    /** Returns whether the elements or keys that a call puts into a container have identity hash codes. */
+    private boolean getsHashed(Call call, Value first, boolean fills) {
+        Context context = call.context();
+        for (HeapObject object : first.objects()) {
+            if (object instanceof HeapObject.Lambda lambda && call.name().matches("map|\\w+Map|groupingBy\\w*")) {
+                ClassFile.Use target = lambda.target();
+                String result = target.name().equals("<init>")
+                        ? Descriptor.ofClass(target.owner())
+                        : Descriptor.of(target.descriptor()).result();
+                return implicit.isHashed(context, Value.NONE.as(result));
+            }
+        }
+        if (!fills && first.type().startsWith("[")) {
+            return implicit.isHashed(context, first.as(first.type().substring(1)));
+        }
+        return implicit.isHashed(context, first)
+                || (!fills && !call.name().equals("values") && implicit.hasMark(call.receiver()));
     }
 
     /** Returns whether a call creates a collection whose order changes with each JVM. */

@@ -45,7 +45,7 @@ final class JdkModel {
             "(set|getAnd|compareAnd|append|delete).*|.*AndGet|lazySet|add|increment|decrement|reset|insert|replace"
                     + "|reverse|clear|flip|and|andNot|or|xor");
 
-    private static final Pattern STATIC_MUTATORS =
+    static final Pattern STATIC_MUTATORS =
             Pattern.compile("java/util/Collections\\.(sort|shuffle|reverse|swap|fill|rotate|addAll|copy|replaceAll)"
                     + "|java/util/Arrays\\.(sort|parallelSort|fill|setAll|parallelSetAll)");
     private static final Pattern VIEWS =

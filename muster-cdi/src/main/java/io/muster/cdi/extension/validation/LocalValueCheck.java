@@ -324,14 +324,19 @@ public final class LocalValueCheck {
             }
             DataFlow construction = local.construction();
             entrances.inConstruction(construction);
-            new StoredBeanCheck(construction, where, certain, problems)
-                    .run(construction.heap()::isKept, bean.own() != null);
+            checkStoredBeans(construction, where, certain);
         } catch (IOException | RuntimeException | LinkageError e) {
             if (!local.unread().contains(bean.javaClass())) {
                 problems.report(Severity.WARNING_2, DeploymentWarnings.NOT_ANALYZED, where, unchecked(e));
             }
         }
         return handing;
+    }
+
+    private void checkStoredBeans(DataFlow flow, String where, Severity severity) {
+        if (!savesItself(bean)) {
+            new StoredBeanCheck(flow, where, severity, problems).run(flow.heap()::isKept);
+        }
     }
 
     private void reportWrite(Method method, Analysis analysis, Severity severity) {
@@ -343,8 +348,7 @@ public final class LocalValueCheck {
         new ComparatorCheck(bean, analysis.flow(), table.where(method), severity, problems).run();
         new UntypedValueCheck(analysis.flow(), table.where(method), problems).inWrite(bean.javaClass());
         new UntypedStateCheck(analysis.flow(), method, table.where(method), problems).run(bean);
-        new StoredBeanCheck(analysis.flow(), table.where(method), severity, problems)
-                .run(analysis.flow().heap()::isKept, bean.own() != null);
+        checkStoredBeans(analysis.flow(), table.where(method), severity);
         checkExceptions(method, table.where(method), analysis.findings());
     }
 

@@ -30,9 +30,12 @@ final class Sites {
         return code == null ? null : code.body();
     }
 
-    /** Returns the instructions of all analyzed methods. */
-    Stream<Instruction> instructions() {
-        return methods.values().stream().map(Code::body).distinct().flatMap(body -> body.instructions().stream());
+    /** Returns the instructions of all analyzed methods, except the last method of a chain. */
+    Stream<Instruction> instructionsBeside(CallChain except) {
+        return methods.keySet().stream()
+                .filter(chain ->
+                        chain.type() != except.type() || !chain.method().equals(except.method()))
+                .flatMap(chain -> around(new Site(chain, 0)).stream());
     }
 
     /** Returns the name and descriptor of the analyzed method. */

@@ -11,15 +11,11 @@ import java.util.stream.Stream;
 
 /** Reports a bean that becomes a part of the state or of a write's argument, which hold only data (problem 1137). */
 record StoredBeanCheck(DataFlow flow, String where, Severity certain, Problems problems) {
-    /**
-     * Checks the stores into some objects.
-     *
-     * @param restores whether a {@code @Restore} method may fill transient fields again
-     */
-    void run(Predicate<Value> isStored, boolean restores) {
+    /** Checks the stores into some objects. */
+    void run(Predicate<Value> isStored) {
         for (Trace.Store store : flow.trace().storedBeans) {
-            boolean lost = store.slot().startsWith(Heap.TRANSIENT);
-            if (store.site().chain().reviewed() || (lost && restores) || !isStored.test(store.target())) {
+
+            if (store.site().chain().reviewed() || !isStored.test(store.target())) {
                 continue;
             }
             for (HeapObject object : store.value().objects()) {
@@ -28,14 +24,8 @@ record StoredBeanCheck(DataFlow flow, String where, Severity certain, Problems p
                         : object instanceof HeapObject.Shared shared && shared.managed() ? shared.type() : Object.class;
                 boolean proxy = object instanceof HeapObject.Shared && isProxied(bean);
                 if (proxy || object instanceof HeapObject.Bean || bean.isAnnotationPresent(Singleton.class)) {
-                    // The application's own serializer may know what to do with a proxy.
-                    boolean fails = proxy
-                            && !lost
-                            && !flow.isCaller()
-                            && store.value().objects().size() == 1
-                            && hasOwnCodecs();
                     problems.report(
-                            fails ? certain : Severity.WARNING_2,
+                            proxy && failsSnapshots(store) ? certain : Severity.WARNING_2,
                             DeploymentWarnings.VALUE_NOT_STORABLE,
                             where,
                             "keeps the bean " + bean.getSimpleName() + " in "
@@ -54,11 +44,18 @@ record StoredBeanCheck(DataFlow flow, String where, Severity certain, Problems p
                 .anyMatch(each -> each.annotationType().isAnnotationPresent(NormalScope.class));
     }
 
-    /** Returns whether Muster's codecs store all state that the analyzed code changes. */
-    private boolean hasOwnCodecs() {
-        return flow.trace().changedState.stream().allMatch(id -> flow.local()
-                .stateField(id)
-                .filter(UntypedValueCheck::isEncoded)
-                .isPresent());
+    /** Returns whether a stored value stays where Muster's own codecs must save it. */
+    private boolean failsSnapshots(Trace.Store store) {
+        Predicate<String> saved = slot -> !slot.startsWith(Heap.TRANSIENT) && !slot.equals(Heap.PARTS);
+        return store.value().objects().size() == 1
+                && saved.test(store.slot())
+                && flow.heap().isKept(store.target(), saved)
+                && flow.trace().stores.stream()
+                        .noneMatch(other -> other.slot().equals(store.slot())
+                                && other.value().objects().isEmpty())
+                && flow.trace().changedState.stream().allMatch(id -> flow.local()
+                        .stateField(id)
+                        .filter(UntypedValueCheck::isEncoded)
+                        .isPresent());
     }
 }

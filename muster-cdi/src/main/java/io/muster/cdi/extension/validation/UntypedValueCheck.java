@@ -50,7 +50,7 @@ record UntypedValueCheck(DataFlow flow, String where, Problems problems) {
                 Predicate<Value> isPart =
                         holder -> !Collections.disjoint(flow.heap().reachable(argument), holder.objects());
                 checkFields(isPart);
-                new StoredBeanCheck(flow, where, Severity.WARNING_2, problems).run(isPart, false);
+                new StoredBeanCheck(flow, where, Severity.WARNING_2, problems).run(isPart);
             }
         }
     }
