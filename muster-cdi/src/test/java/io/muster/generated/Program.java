@@ -21,7 +21,8 @@ record Program(long seed, Shape shape, Role role, Flow flow, Seeds seeds, Stored
     enum Background {
         TIMER("CompletableFuture.delayedExecutor(1, TimeUnit.DAYS).execute(() -> $act);", ""),
         INNER_TASK(
-                "CompletableFuture.delayedExecutor(1, TimeUnit.DAYS).execute(new TimerTask() { public void run() { $act; } });",
+                "CompletableFuture.delayedExecutor(1, TimeUnit.DAYS)"
+                        + ".execute(new TimerTask() { public void run() { $act; } });",
                 ""),
         THREAD("Thread.ofVirtual().unstarted(() -> $act);", ""),
         LISTENER("ids.listen(() -> $act);", ""),

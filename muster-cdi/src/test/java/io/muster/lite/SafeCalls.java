@@ -54,9 +54,10 @@ import java.util.stream.Stream;
 /** A program that prints the outcomes of the probes, and of each call of the JDK that is listed as free of inputs. */
 @SuppressWarnings("JavaUtilDate")
 final class SafeCalls {
-    private static final Pattern CLASSES = Pattern.compile(
-            "java/(util|util/regex|text|math|time|time/\\w+|nio/charset)/[\\w$]+"
-                    + "|java/lang/(String\\w*|Character|Integer|Long|Double|Float|Boolean|(Strict)?Math)|java/sql/(Date|Time|Timestamp)");
+    private static final Pattern CLASSES =
+            Pattern.compile("java/(util|util/regex|text|math|time|time/\\w+|nio/charset)/[\\w$]+"
+                    + "|java/lang/(String\\w*|Character|Integer|Long|Double|Float|Boolean|(Strict)?Math)"
+                    + "|java/sql/(Date|Time|Timestamp)");
 
     /** The calls that change the JVM, and those that the data flow judges by their operands. */
     private static final Pattern SKIPPED = Pattern.compile("setDefault|register\\w+|wait|notify(All)?|hashCode|main");

@@ -58,8 +58,9 @@ record Difference(
                 + index;
         if (forked == null) {
             return where + (method.isEmpty() ? "" : ", method " + method)
-                    + ". The cause may lie outside that write, such as an earlier one, or a timer, a thread or a listener"
-                    + " that changes the state. Make the writes deterministic, and change state only in writes";
+                    + ". The cause may lie outside that write, such as an earlier one, or a timer, a thread"
+                    + " or a listener that changes the state."
+                    + " Make the writes deterministic, and change state only in writes";
         }
         return where + ". Different builds may have applied "
                 + (forked.isEmpty() ? "its writes" : String.join(", ", forked))

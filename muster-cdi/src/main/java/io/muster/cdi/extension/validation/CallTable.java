@@ -195,7 +195,8 @@ final class CallTable {
             Kind.IMPLICIT,
             "java/text/(SimpleDateFormat\\.<init>|\\w*DateFormat\\.get\\w*Instance)",
             "java/util/(Gregorian)?Calendar(\\$Builder\\.build|\\.(getInstance|<init>)\\((?!Ljava/util/TimeZone))",
-            "java/(util|sql)/(Date|Time|Timestamp)\\.(parse|to(Locale|GMT)?String|getTimezoneOffset|UTC|<init>\\((III|Ljava)"
+            "java/(util|sql)/(Date|Time|Timestamp)\\.(parse|to(Locale|GMT)?String"
+                    + "|getTimezoneOffset|UTC|<init>\\((III|Ljava)"
                     + "|[gs]et(Year|Month|Date|Day|Hours|Minutes|Seconds))");
 
     /** The other safe calls that take the default locale, or something else of their JVM. */
@@ -205,7 +206,8 @@ final class CallTable {
             "java/text/\\w+(Format|Symbols)\\.(<init>|get\\w*Instance)\\(\\)",
             "java/util/(Formatter\\.<init>\\((?![^)]*Locale)|Scanner\\.(hasN|n)ext(Float|Double|BigDecimal))",
             "java/io/Print\\w+\\.(printf|format)\\(Ljava/lang/String",
-            "java/time/(format/(DecimalStyle\\.ofDefaultLocale|DateTimeFormatter\\.getLocale)|ZoneOffset\\.systemDefault)",
+            "java/time/(format/(DecimalStyle\\.ofDefaultLocale|DateTimeFormatter\\.getLocale)"
+                    + "|ZoneOffset\\.systemDefault)",
             "java/util/(SimpleTimeZone\\.getDefault|\\w+SummaryStatistics\\.toString)",
             "java/[\\w/]+\\.(getStackTrace|printStackTrace|getAvailable\\w+|available[A-Z]\\w+)\\(");
 

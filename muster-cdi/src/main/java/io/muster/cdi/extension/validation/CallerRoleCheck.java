@@ -57,7 +57,7 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
 
     /** Checks a write or read of a replicated bean. */
     void inBean(BeanEffects.Effect effect) {
-        if (effect.write() && runsAtStart(method.getDeclaringClass(), method)) {
+        if (effect.write() && observesStart(method.getDeclaringClass(), method)) {
             problems.warning(DeploymentWarnings.WRITE_AT_START, where, "is a write that runs at startup" + SEED);
         }
         if (isCached()) {
@@ -74,10 +74,10 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
         BiConsumer<String, String> warn = (code, text) -> problems.report(
                 Severity.WARNING, code, where, text, flow.sites().place(call.site()), code + where);
         boolean repeatable = call.effect().write() && !hasKey(flow, call.site().path());
-        if (repeatable && (runsAtStart(type, method) || initializes())) {
+        if (repeatable && runsAtStart(type, method)) {
             String advice = isPeriodic(flow, call.site()) ? TIMER : " at startup" + SEED;
             problems.report(
-                    runsAtStart(type, method) ? Severity.WARNING : Severity.WARNING_2,
+                    observesStart(type, method) ? Severity.WARNING : Severity.WARNING_2,
                     DeploymentWarnings.WRITE_AT_START,
                     where,
                     "calls the write " + callee + advice,
@@ -188,20 +188,22 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                 && use.name().matches(names);
     }
 
-    /** Returns whether the container runs the method to create an object that does not belong to one caller. */
-    private boolean initializes() {
-        boolean creates = !(method instanceof Method named)
+    /** Returns whether a method observes the start, or creates an object that does not belong to one caller. */
+    private boolean runsAtStart(Class<?> owner, Executable code) {
+        boolean creates = !(code instanceof Method named)
                 || LocalFields.isInitializer(named)
                 || (named.getName().equals("init")
-                        && CopyObjects.supertypes(type).stream()
+                        && CopyObjects.supertypes(owner).stream()
                                 .anyMatch(each -> each.getPackageName().equals("jakarta.servlet")))
                 || (named.isAnnotationPresent(Produces.class)
                         && (named.isAnnotationPresent(ApplicationScoped.class)
                                 || named.isAnnotationPresent(Singleton.class)));
-        return creates && !has(name -> name.matches(".*\\.(Request|Session|Conversation|View|Transaction)Scoped"));
+        return observesStart(owner, code)
+                || (creates
+                        && !has(name -> name.matches(".*\\.(Request|Session|Conversation|View|Transaction)Scoped")));
     }
 
-    private static boolean runsAtStart(Class<?> type, Executable method) {
+    private static boolean observesStart(Class<?> type, Executable method) {
         return marksStart(method)
                 || (method.isAnnotationPresent(PostConstruct.class) && marksStart(type))
                 || Stream.of(method.getParameters())

@@ -41,7 +41,8 @@ final class EntranceCheck {
     /** The calls that run their argument on another thread. */
     private static final Pattern THREADS = Pattern.compile("java/lang/Thread[\\w$]*\\.(<init>|start\\w*|unstarted)"
             + "|java/lang/ref/Cleaner\\.register|java/util/concurrent/Complet\\w+\\.\\w+Async"
-            + "|.*(Executor|Pool|Timer|Schedul|Vertx)[\\w/$]*\\.(execute\\w*|submit|schedule\\w*|\\w+Async|set(Periodic|Timer))"
+            + "|.*(Executor|Pool|Timer|Schedul|Vertx)[\\w/$]*\\.(execute\\w*|submit|schedule\\w*"
+            + "|\\w+Async|set(Periodic|Timer))"
             + "|io/helidon/scheduling/.*\\.task");
 
     private static final Pattern LISTENS =
@@ -50,7 +51,8 @@ final class EntranceCheck {
             "java/(lang/Thread|util/concurrent/\\w*(Future|Task|Service|Pool|Latch))\\.(join|get|await\\w*|close)");
 
     private static final String TIMER = "Remove that. For a periodic task, annotate a public method with @Replicated"
-            + " and @ClusterScheduled(every = ..). Otherwise call a @Replicated method from a bean that is not replicated";
+            + " and @ClusterScheduled(every = ..). Otherwise call a @Replicated method"
+            + " from a bean that is not replicated";
     private static final String LISTENER =
             "Do that in a bean that is not replicated, which injects this one and calls a @Replicated method";
 

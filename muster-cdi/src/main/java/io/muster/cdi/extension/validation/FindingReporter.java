@@ -114,19 +114,7 @@ record FindingReporter(
                                 : ". " + EVERY_NODE);
             }
         }
-        findings.reached().forEach((source, target) -> {
-            if ((source.kind() == Kind.PERMUTED || source.kind() == Kind.IMPLICIT)
-                    && sources.stream()
-                            .noneMatch(other ->
-                                    other.fix().cause().equals(source.fix().cause())
-                                            && findings.reached().containsKey(other))) {
-                report(
-                        Severity.WARNING_2,
-                        DeploymentWarnings.NONDETERMINISM,
-                        source,
-                        ", which can differ between two JVMs and affects " + target);
-            }
-        });
+        reportImplicit(sources);
         reportLateException();
         reportPassword();
         if (flow.trace().startsWork && table.migrations().containsValue(method)) {
@@ -194,6 +182,23 @@ record FindingReporter(
                 table.where(method),
                 "uses " + source.what() + " in " + source.chain() + consequence + ". "
                         + source.fix().remedy() + Remedies.ACCEPT);
+    }
+
+    /** Reports what safe calls take from their JVM, unless the same call is among the reported inputs. */
+    private void reportImplicit(List<Nondeterminism> sources) {
+        findings.reached().forEach((source, target) -> {
+            if ((source.kind() == Kind.PERMUTED || source.kind() == Kind.IMPLICIT)
+                    && sources.stream()
+                            .noneMatch(other ->
+                                    other.fix().cause().equals(source.fix().cause())
+                                            && findings.reached().containsKey(other))) {
+                report(
+                        Severity.WARNING_2,
+                        DeploymentWarnings.NONDETERMINISM,
+                        source,
+                        ", which can differ between two JVMs and affects " + target);
+            }
+        });
     }
 
     /** Advises against hashing a password in a write, whose arguments every node keeps in its log. */

@@ -72,8 +72,9 @@ record FirstValueCheck(ReplicatedBean<?> bean, LocalFields local) {
                             id,
                             "is state that gets its value from " + source.what() + ", and no write changes it. It keeps"
                                     + " the cluster's first value for ever, even if the setting changes. Annotate the"
-                                    + " field with @Inject @ConfigProperty(name = ..) in place of its assignment, so that"
-                                    + " it is not state. If that is intended, annotate it with @DeterminismReviewed(\"why\")",
+                                    + " field with @Inject @ConfigProperty(name = ..) in place"
+                                    + " of its assignment, so that it is not state."
+                                    + " If that is intended, annotate it with @DeterminismReviewed(\"why\")",
                             source.fix().place(),
                             "setting in " + id));
         }

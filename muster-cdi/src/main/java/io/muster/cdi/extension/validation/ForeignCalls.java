@@ -5,6 +5,7 @@ import io.muster.bytecode.ClassFile.Descriptor;
 import io.muster.cdi.extension.validation.CallChain.Site;
 import io.muster.cdi.extension.validation.Heap.HeapObject;
 import io.muster.cdi.extension.validation.JdkModel.Call;
+import io.muster.cdi.extension.validation.Nondeterminism.Kind;
 import io.muster.cdi.extension.validation.Trace.Comparison.Goal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -73,10 +74,7 @@ record ForeignCalls(DataFlow flow, Heap heap, JdkModel jdk) {
                         inspects ? Trace.Purpose.INSPECTED : Trace.Purpose.PASSED_ON);
         Value inputs = jdk.inputs(call, computed);
         if (!JdkModel.mutates(call) && (call.is(ABSORBS) || call.name().equals("<init>"))) {
-            heap.store(
-                    call.receiver(),
-                    Heap.PARTS,
-                    call.on(Number.class) ? inputs.without(Nondeterminism.Kind.PERMUTED) : inputs);
+            heap.store(call.receiver(), Heap.PARTS, call.on(Number.class) ? inputs.without(Kind.PERMUTED) : inputs);
             for (HeapObject object : call.receiver().objects()) {
                 if (object instanceof HeapObject.State(String field)
                         && call.descriptor().result().matches("[VZ]")) {

@@ -34,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * set removes again. What picks or numbers the elements is {@link Kind#IMPLICIT}, like any other input.
  */
 record IterationOrder(DataFlow flow, ImplicitInputs implicit) {
-    private static final Pattern SALTED = Pattern.compile(
-            "java/util/(Set\\.of\\((\\[|[^;]+;[^)])|Map\\.of\\(([^;]+;){2}[^)]"
-                    + "|(Set|Map)\\.(copyOf|ofEntries)|stream/Collectors\\.toUnmodifiable(Set|Map)|IdentityHashMap\\.<init>).*");
+    private static final Pattern SALTED =
+            Pattern.compile("java/util/(Set\\.of\\((\\[|[^;]+;[^)])|Map\\.of\\(([^;]+;){2}[^)]"
+                    + "|(Set|Map)\\.(copyOf|ofEntries)|stream/Collectors\\.toUnmodifiable(Set|Map)"
+                    + "|IdentityHashMap\\.<init>).*");
     private static final Pattern TABLES = Pattern.compile("java/util/((concurrent/Concurrent)?Hash(Map|Set|table)\\."
             + "(<init>|new\\w+)|stream/Collectors\\.(toSet|to(Concurrent)?Map|groupingBy\\w*))\\((?!.*Supplier).*");
 

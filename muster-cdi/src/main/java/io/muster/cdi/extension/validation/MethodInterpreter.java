@@ -123,23 +123,12 @@ final class MethodInterpreter {
         } else if (opcode >= Opcodes.ILOAD && opcode <= Opcodes.ALOAD) {
             push(frame.get(variable), width(opcode - Opcodes.ILOAD));
         } else if (opcode >= Opcodes.IALOAD && opcode <= Opcodes.SALOAD) {
-            Value position = pop(1);
-            Value array = pop(1);
-            flow.trace().loads.add(new Trace.Load(context().site(), array, Heap.ELEMENTS));
-            Value element = flow.heap().load(array, Heap.ELEMENTS).dependingOn(position);
-            push(
-                    opcode == Opcodes.AALOAD
-                            ? flow.implicit().ofElement(context(), array, element)
-                            : element.onlySources(),
-                    width(opcode - Opcodes.IALOAD));
+            loadElement(opcode);
         } else if (opcode >= Opcodes.ISTORE && opcode <= Opcodes.ASTORE) {
             Value value = pop(width(opcode - Opcodes.ISTORE));
             frame.set(variable, assigned(value).dependingOn(condition));
         } else if (opcode >= Opcodes.IASTORE && opcode <= Opcodes.SASTORE) {
-            Value element = pop(width(opcode - Opcodes.IASTORE)).dependingOn(pop(1));
-            Value array = pop(1);
-            flow.implicit().onElement(context(), array, element);
-            flow.change(context(), array, Heap.ELEMENTS, element, "an array store");
+            storeElement(opcode);
         } else if (opcode >= Opcodes.DUP && opcode <= Opcodes.DUP2_X2) {
             int count = opcode < Opcodes.DUP2 ? 1 : 2;
             List<Value> top = List.copyOf(frame.subList(frame.size() - count, frame.size()));
@@ -170,6 +159,23 @@ final class MethodInterpreter {
         } else {
             other(instruction);
         }
+    }
+
+    private void loadElement(int opcode) {
+        Value position = pop(1);
+        Value array = pop(1);
+        flow.trace().loads.add(new Trace.Load(context().site(), array, Heap.ELEMENTS));
+        Value element = flow.heap().load(array, Heap.ELEMENTS).dependingOn(position);
+        push(
+                opcode == Opcodes.AALOAD ? flow.implicit().ofElement(context(), array, element) : element.onlySources(),
+                width(opcode - Opcodes.IALOAD));
+    }
+
+    private void storeElement(int opcode) {
+        Value element = pop(width(opcode - Opcodes.IASTORE)).dependingOn(pop(1));
+        Value array = pop(1);
+        flow.implicit().onElement(context(), array, element);
+        flow.change(context(), array, Heap.ELEMENTS, element, "an array store");
     }
 
     private Value constant(Instruction instruction) {

@@ -77,7 +77,7 @@ public record Nondeterminism(
         UNORDERED(""),
         /** A sequence in an unspecified order, or the current element of one. A sum or a sort removes this input. */
         PERMUTED(""),
-        /** An input that a safe call takes from its JVM: an order that matters, an identity hash, a zone or a locale. */
+        /** What a safe call takes from its JVM: an order that matters, an identity hash, a zone or a locale. */
         IMPLICIT("");
 
         private final String remedy;
