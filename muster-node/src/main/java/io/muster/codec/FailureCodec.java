@@ -160,11 +160,6 @@ public final class FailureCodec {
                 .toList();
     }
 
-    /** Returns whether an exception class is registered, as a common JDK exception or a declared one. */
-    public boolean knows(Class<?> type) {
-        return registry.containsKey(type.getName());
-    }
-
     /** Encodes an exception. This never fails: unsupported fields are omitted. */
     public byte[] encode(Throwable thrown) {
         return encode(thrown, 0);

@@ -8,7 +8,6 @@ public final class DeploymentWarnings {
     public static final String NONDETERMINISM = "MUSTER-1122";
     public static final String WRITE_NOT_REPLICATED = "MUSTER-1127";
     public static final String LOCAL_DEPENDENCY = "MUSTER-1128";
-    public static final String UNCOMMON_EXCEPTION = "MUSTER-1132";
     public static final String THROW_AFTER_CHANGE = "MUSTER-1133";
     public static final String WRITE_AT_START = "MUSTER-1136";
     public static final String VALUE_NOT_STORABLE = "MUSTER-1137";

@@ -91,10 +91,9 @@ class LocalValueCheckTest {
     }
 
     @Test
-    void anUncommonExceptionOfTheJdkIsReportedUnlessItIsDeclared() {
-        assertEquals(
-                List.of("Guarded.undeclared"), places(deploy(RELEASES, LocalValueBeans.Guarded.class), "MUSTER-1132 "));
+    void anExceptionOfTheJdkNeedsNoDeclaration() {
         try (Container container = Container.of(LocalValueBeans.Guarded.class)) {
+            assertThrows(SecurityException.class, container.get(LocalValueBeans.Guarded.class)::undeclared);
             assertThrows(SecurityException.class, container.get(LocalValueBeans.Guarded.class)::declared);
         }
     }

@@ -149,11 +149,10 @@ final class Examples {
             of(Nicknames.class, Nicknames::new, (bean, name, n) -> bean.claim(name))
                     .told("MUSTER-1128 Nicknames.claim", "Nicknames.TAKEN", "state field"),
             of(Permissions.class, Permissions::new, (bean, name, n) -> {
-                        bean.setFrozen(n == 9);
-                        bean.toggle(name, List.of(Role.values()).get(n % 3));
-                        return bean.missing(name);
-                    })
-                    .told("MUSTER-1132 Permissions.toggle", "Declare it in the throws clause"),
+                bean.setFrozen(n == 9);
+                bean.toggle(name, List.of(Role.values()).get(n % 3));
+                return bean.missing(name);
+            }),
             of(Devices.class, Devices::new, (bean, name, n) -> n < 7 ? bean.add(name, n < 3) : bean.trust(name))
                     .told("MUSTER-0661", "Devices.devices", "Remove a key before you change it"),
             of(Leaderboard.class, Leaderboard::new, (bean, name, n) -> {

@@ -349,7 +349,6 @@ public final class LocalValueCheck {
         new UntypedValueCheck(analysis.flow(), table.where(method), problems).inWrite(bean.javaClass());
         new UntypedStateCheck(analysis.flow(), method, table.where(method), problems).run(bean);
         checkStoredBeans(analysis.flow(), table.where(method), severity);
-        checkExceptions(method, table.where(method), analysis.findings());
     }
 
     /** Checks a read that was told to become a write as that write, so that one deployment lists all changes. */
@@ -388,26 +387,6 @@ public final class LocalValueCheck {
                                 && local.initial(bean.javaClass(), field)
                                         .objects()
                                         .isEmpty()));
-    }
-
-    /**
-     * Warns of JDK and Jakarta exceptions that a write throws and its result cannot encode. A result encodes only the
-     * common ones, the declared ones, and those of Jakarta REST.
-     */
-    private void checkExceptions(Method write, String where, Findings findings) {
-        for (Class<?> type : findings.thrown()) {
-            if (bean.method(write) instanceof BeanMethod.WriteMethod method
-                    && RuntimeException.class.isAssignableFrom(type)
-                    && type.getName().matches("(java|jakarta)\\.(?!ws\\.rs\\.).*")
-                    && !method.failures().knows(type)) {
-                problems.warning(
-                        DeploymentWarnings.UNCOMMON_EXCEPTION,
-                        where,
-                        "throws " + type.getSimpleName()
-                                + ", which reaches the caller as ApplicationFailedException. Declare it"
-                                + " in the throws clause");
-            }
-        }
     }
 
     /** Finds the fields that other callers can change through the methods of the classes that the bean uses. */
