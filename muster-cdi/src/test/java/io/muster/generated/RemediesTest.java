@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("slow")
 class RemediesTest {
+    @SuppressWarnings("InlineFormatString")
     private static final String PROGRAM = """
             package shop;
             import io.muster.Replayable;

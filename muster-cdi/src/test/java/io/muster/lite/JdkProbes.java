@@ -31,7 +31,8 @@ import java.util.stream.IntStream;
 
 /** Writes that make only safe calls. Those whose names begin with "warning" differ between two JVMs. */
 @ApplicationScoped
-@SuppressWarnings({"JavaUtilDate", "ObjectToString", "ArrayHashCode"}) // the writes make these mistakes on purpose
+// The writes make these mistakes on purpose.
+@SuppressWarnings({"JavaUtilDate", "ObjectToString", "ArrayHashCode", "UnnecessaryStringBuilder"})
 public class JdkProbes {
     private static final List<String> NAMES =
             IntStream.range(0, 40).mapToObj(i -> "p" + (100 + 7 * i)).toList();
@@ -219,7 +220,7 @@ public class JdkProbes {
 
     @Replicated
     public void warningSetTies() {
-        log = STEPS.stream().sorted(Comparator.comparing(String::length)).toList();
+        log = STEPS.stream().sorted(Comparator.comparingInt(String::length)).toList();
     }
 
     @Replicated

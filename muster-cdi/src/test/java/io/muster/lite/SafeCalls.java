@@ -52,7 +52,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A program that prints the outcomes of the probes, and of each call of the JDK that is listed as free of inputs. */
-@SuppressWarnings("JavaUtilDate")
+@SuppressWarnings({"JavaUtilDate", "UnnecessaryStringBuilder"})
 final class SafeCalls {
     private static final Pattern CLASSES =
             Pattern.compile("java/(util|util/regex|text|math|time|time/\\w+|nio/charset)/[\\w$]+"
