@@ -113,7 +113,8 @@ class StuckWorkTest extends WorkFixture {
             });
         }
         run(5);
-        String holder = node().schedules().list().getFirst().holder().orElseThrow().node();
+        String holder =
+                node().schedules().list().getFirst().holder().orElseThrow().node();
         cluster.sim().crash(holder);
         cluster.sim().restart(holder);
         assertStuck(55, "schedule billing: its last run was lost: its node failed or lost its lease");

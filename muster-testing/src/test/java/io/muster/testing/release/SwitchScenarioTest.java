@@ -94,7 +94,8 @@ class SwitchScenarioTest {
                 for (int millis = 0; millis < 3000 || !cluster.isReady(id); millis++) {
                     sim.runFor(Duration.ofMillis(1));
                     assertTrue(millis < 60_000, cluster::describe);
-                    assertTrue(ALL.stream().allMatch(each -> each.equals(id) || cluster.isReady(each)), cluster::describe);
+                    assertTrue(
+                            ALL.stream().allMatch(each -> each.equals(id) || cluster.isReady(each)), cluster::describe);
                 }
             }
             assertTrue(cluster.isActive("n1", build));

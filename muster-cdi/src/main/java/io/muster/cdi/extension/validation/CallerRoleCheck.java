@@ -102,11 +102,15 @@ record CallerRoleCheck(Class<?> type, Executable method, String where, Problems 
                     .filter(at -> !hasKey(flow, path.subList(at + 1, path.size())))
                     .filter(at -> isResubscribed(flow, path.get(at)) || isSecondAttempt(flow, path.get(at), call))
                     .findFirst()
-                    .ifPresent(at -> warn.accept(
+                    .ifPresent(at -> problems.report(
+                            Severity.WARNING_2,
                             DeploymentWarnings.RETRIED_WRITE,
+                            where,
                             "repeats the write " + callee + " after a failure of its pipeline. Each attempt is a new"
                                     + " write, so one request can be applied several times. Put CallOptions.key(key)"
-                                    + " around the write itself, with the same key in each attempt" + Remedies.ACCEPT));
+                                    + " around the write itself, with the same key in each attempt" + Remedies.ACCEPT,
+                            flow.sites().place(call.site()),
+                            DeploymentWarnings.RETRIED_WRITE + where));
         }
         if (isCached()) {
             warn.accept(DeploymentWarnings.CACHED_READ, "caches the result of " + callee + STALE);

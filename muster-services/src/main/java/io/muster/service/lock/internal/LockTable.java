@@ -249,7 +249,8 @@ public final class LockTable {
         if (line == null || line.waiting.isEmpty()) {
             return;
         }
-        for (ClaimId id : List.copyOf(line.waiting.headMap(line.waiting.lastKey()).values())) {
+        for (ClaimId id :
+                List.copyOf(line.waiting.headMap(line.waiting.lastKey()).values())) {
             Claim claim = claims.require(id);
             claims.put(id, new Claim(name, claim.permits(), arrivals.next(), 0, claim.since(), claim.shared()));
         }
