@@ -1,6 +1,7 @@
 package io.muster.node.loop;
 
 import io.muster.apply.NodeClock;
+import io.muster.apply.UpgradedHandler;
 import io.muster.node.call.GroupLifetime;
 import io.muster.node.call.NodeSessions;
 import io.muster.node.call.WriteGate;
@@ -70,6 +71,7 @@ public record GroupContext(
                                         state.state().logMillis()),
                                 () -> state.term() >= term.getAsLong(),
                                 () -> node.peerAdmission().memberBelow(HandshakeInfo.LEVEL_MANY_KEYS)))
+                .caughtUpWhen(() -> state.term() >= term.getAsLong())
                 .renewing(
                         isService()
                                 ? null
@@ -96,6 +98,15 @@ public record GroupContext(
             groupTimes.followService(state.state().logMillis());
         } else {
             groupTimes.followApplication(name, state.state().logMillis());
+        }
+    }
+
+    /** Tells the other groups if this group's state shows that all members read all values. */
+    void shareUpgrade() {
+        if (state.handler() instanceof UpgradedHandler service
+                ? service.allowsAllValues()
+                : state.state().allowsAllValues()) {
+            node.peerAdmission().peerRegistry().onAllValuesStored();
         }
     }
 

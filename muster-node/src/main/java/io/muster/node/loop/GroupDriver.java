@@ -198,6 +198,7 @@ public final class GroupDriver {
     /** Tells the peers if this node's standing has changed, and gives up leadership if the standing requires it. */
     public void checkStanding() {
         groupContext.followLogTime();
+        groupContext.shareUpgrade();
         stateTraffic.checkStanding();
     }
 

@@ -57,6 +57,7 @@ public final class PeerRegistry {
     private final MemberLabels labels;
     // Whether any peer runs a release with different commands. Cached, because every write checks it.
     private volatile boolean mixed;
+    private volatile boolean allValuesStored;
     private boolean anyAhead;
     private long version;
     private HeapBudget heap;
@@ -399,6 +400,16 @@ public final class PeerRegistry {
             HandshakeInfo last = of(member.key());
             return member.key() != self && (last == null ? !trustsAbsent : last.level() < level && !last.witness());
         });
+    }
+
+    /** Notes that the state of a group shows that all members have {@code HandshakeInfo.LEVEL_ALL_VALUES}. */
+    public void onAllValuesStored() {
+        allValuesStored = true;
+    }
+
+    /** Returns whether {@link #onAllValuesStored} was called, which vouches for the members that are absent. */
+    public boolean isAllValuesStored() {
+        return allValuesStored;
     }
 
     /** Sets the budget that this node reports, and that follows the peers. Call it before the first handshake. */

@@ -9,6 +9,7 @@ import io.muster.OverloadedException;
 import io.muster.apply.Applied;
 import io.muster.apply.Envelope;
 import io.muster.apply.MalformedEnvelopeException;
+import io.muster.apply.UpgradedHandler;
 import io.muster.apply.WorkSource;
 import io.muster.codec.ArgumentsCodec;
 import io.muster.codec.msgpack.MarkedText;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ public final class CommandCompatibility {
     private final @Nullable RepeatedWrites repeats;
     private final @Nullable KeyAdmission keys;
     private @Nullable SecretRenewal secrets;
+    private BooleanSupplier caughtUp = () -> true;
 
     public CommandCompatibility(NodePorts node, CommandHandler handler, BulkCompatibility bulk) {
         this(node, handler, bulk, WriteGate.OPEN, null, null, null);
@@ -135,15 +138,24 @@ public final class CommandCompatibility {
 
     /** Returns the exception that refuses a write with a string that some member may reject, or null. */
     private @Nullable MusterException refusalOfText(@Nullable CommandId id, Payload envelope) {
-        String older = secrets == null
-                ? SecretRenewal.memberBelow(node, bulk.members(), HandshakeInfo.LEVEL_ALL_VALUES, false)
-                : secrets.memberWithoutAllValues();
+        String older = secrets == null ? serviceMemberWithoutAllValues() : secrets.memberWithoutAllValues();
         if (older == null || !MarkedText.mayBeIn(envelope.toArray()) || (keys != null && keys.isStored(envelope))) {
             return null;
         }
-        return secrets == null || secrets.caughtUp().getAsBoolean()
+        return caughtUp.getAsBoolean()
                 ? lacksText(older, id)
                 : new NotReadyException(Phase.RUNNING, "the new leader has not applied its log yet", id);
+    }
+
+    /** Returns a member of a service group that may reject some values, or null. */
+    private @Nullable String serviceMemberWithoutAllValues() {
+        if (handler instanceof UpgradedHandler service && service.allowsAllValues()) {
+            // The service commits SQL in reliance on this, so no handshake may overrule it.
+            return null;
+        }
+        // What another group has admitted may be relayed to this one.
+        boolean trustsAbsent = node.peerAdmission().peerRegistry().isAllValuesStored();
+        return SecretRenewal.memberBelow(node, bulk.members(), HandshakeInfo.LEVEL_ALL_VALUES, trustsAbsent);
     }
 
     /** Returns the exception that refuses a write because too much waits for its destinations, or null. */
@@ -284,6 +296,12 @@ public final class CommandCompatibility {
                 "the leader has not met member '" + member + "' and cannot tell whether it applies bulk writes: start"
                         + " that member for the group's first bulk write, or remove it",
                 id);
+    }
+
+    /** Sets the test of whether this leader has applied the entries of earlier terms, which may admit more values. */
+    public CommandCompatibility caughtUpWhen(BooleanSupplier test) {
+        caughtUp = test;
+        return this;
     }
 
     /** Makes {@link #mark} add the group's secret, unless {@code renewal} is null. */

@@ -10,7 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.ApplyContext;
 import io.muster.CommandId;
 import io.muster.CommandRejectedException;
+import io.muster.NotReadyException;
 import io.muster.apply.Envelope;
+import io.muster.apply.UpgradedHandler;
 import io.muster.apply.WorkSource;
 import io.muster.codec.Codecs;
 import io.muster.codec.msgpack.Packer;
@@ -134,6 +136,35 @@ class SecretRenewalTest {
             assertNull(check.refusal(id, cut));
             assertNull(check.refusalToForward(2, id, cut));
         }
+    }
+
+    private record Service(boolean allowsAllValues) implements CommandHandler, UpgradedHandler {
+        @Override
+        public byte[] apply(byte[] command, ApplyContext context) {
+            return command;
+        }
+    }
+
+    private Exception refusalOfCutText(boolean upgraded, boolean caughtUp) {
+        Membership members = Membership.of(List.of(new Membership.Member(
+                2, Membership.Standing.VOTER, false, new MemberInfo("n2", "", 9, false, false).encode())));
+        CommandId id = new CommandId(1, 1);
+        return new CommandCompatibility(
+                        node, new Service(upgraded), new BulkCompatibility(node, () -> members, () -> true))
+                .caughtUpWhen(() -> caughtUp)
+                .refusal(id, Payload.wrap(Envelope.command(id, 0, null, Packer.pack(out -> out.string("\ud83d")))));
+    }
+
+    @Test
+    void aServiceTrustsAnAbsentMemberOnceAStoredFactVouchesForIt() {
+        assertInstanceOf(CommandRejectedException.class, refusalOfCutText(false, true));
+        assertInstanceOf(NotReadyException.class, refusalOfCutText(false, false));
+        assertNull(refusalOfCutText(true, true));
+        node.peerAdmission().peerRegistry().onAllValuesStored();
+        assertNull(refusalOfCutText(false, true));
+        node.meetsAtLevel(2, HandshakeInfo.LEVEL_WORK);
+        assertInstanceOf(CommandRejectedException.class, refusalOfCutText(false, true));
+        assertNull(refusalOfCutText(true, true));
     }
 
     static final class Ring {

@@ -63,5 +63,8 @@ public final class Levels {
     /** Locks and schedules: runs that an orderly stop interrupts. */
     public static final int ORDERLY_STOPS = 8;
 
+    /** Shards and topics: strings with a lone surrogate, whichever members the leader has met. */
+    public static final int ALL_VALUES = 8;
+
     private Levels() {}
 }

@@ -4,6 +4,7 @@ import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.apply.LeadingHandler;
+import io.muster.apply.UpgradedHandler;
 import io.muster.apply.UrgentCommands;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the sealed type of the commands
  * @param <R> the sealed type of the replies
  */
-public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, UrgentCommands {
+public final class ServiceState<C, R> implements CommandHandler, LeadingHandler, UpgradedHandler, UrgentCommands {
     private final String kind;
     private final ServiceLogic<C, R> logic;
     private final Tables tables;
@@ -84,6 +85,11 @@ public final class ServiceState<C, R> implements CommandHandler, LeadingHandler,
     /** Returns the level that this replica has reached. Any thread may call it. */
     int appliedLevel() {
         return (int) Math.max(1, publishedLevel);
+    }
+
+    @Override
+    public boolean allowsAllValues() {
+        return publishedLevel >= Levels.ALL_VALUES;
     }
 
     @Override

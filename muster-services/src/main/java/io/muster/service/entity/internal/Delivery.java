@@ -194,8 +194,7 @@ final class Delivery implements Activation.Job {
                     // The method may have answered the interrupt by returning, with its work half done.
                     throw new InterruptedException("this node no longer leads the shard");
                 }
-                // Checks the size before the commit, because the SQL must not take effect if the log would refuse its
-                // outcome.
+                // The SQL must not take effect if the log would refuse its outcome.
                 leader.requireFits(done);
                 return Bytes.of(codec.encode(done));
             });
