@@ -352,9 +352,9 @@ public final class TypedStateMachine
                 && !ObjectState.find(new Codecs().original(), machine.getClass(), field -> true, "")
                         .problems()
                         .isEmpty();
-        boolean cycles =
-                state instanceof MachineState.ByFields saved && saved.fields().mayHaveCycles();
-        return ReleaseFingerprint.of(machine.getClass()) + (laterTypes ? 1 : 0) + (cycles ? 2 : 0);
+        int revision =
+                state instanceof MachineState.ByFields saved ? saved.fields().digestRevision() : 0;
+        return ReleaseFingerprint.of(machine.getClass()) + (laterTypes ? 1 : 0) + revision;
     }
 
     @Override

@@ -11,11 +11,13 @@ import io.muster.CommandId;
 import io.muster.CommandRejectedException;
 import io.muster.CommandResult;
 import io.muster.StateMachine;
+import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.raft.Entry;
 import io.muster.raft.EntryKind;
 import io.muster.raft.Payload;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +67,17 @@ class TypedStateMachineTest {
         }
     }
 
+    static final class Languages implements StateMachine<String, Locale> {
+        private Locale last = Locale.ROOT;
+
+        @Override
+        public Locale apply(String command, ApplyContext context) {
+            Locale before = last;
+            last = Locale.of(command);
+            return before;
+        }
+    }
+
     interface Named<T> extends StateMachine<T, List<String>> {}
 
     abstract static class Middle<A, B> implements Named<B> {
@@ -103,6 +116,15 @@ class TypedStateMachineTest {
         public Thread apply(Holder command, ApplyContext context) {
             return Thread.currentThread();
         }
+    }
+
+    @Test
+    void aStateThatAnOlderVersionMayFailToHashHasAnotherRelease() {
+        TypedStateMachine plain = TypedStateMachine.of(new Ledger());
+        assertEquals(ReleaseFingerprint.of(Ledger.class), plain.release());
+        // The released versions add at most 3.
+        TypedStateMachine languages = TypedStateMachine.of(new Languages());
+        assertTrue(languages.release() > ReleaseFingerprint.of(Languages.class) + 3);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,21 @@ public final class ShapeWalk {
         Set<Shape<?>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         visit(root, seen);
         return seen;
+    }
+
+    /**
+     * Returns whether a shape admits values that a node below {@code HandshakeInfo.LEVEL_ALL_VALUES} cannot hash: a
+     * locale without a tag, a null key in an untyped map, and deep nesting. A subclass may hold any of them.
+     */
+    public static boolean exceedsOldDigests(Shape<?> shape) {
+        return isRecursive(shape)
+                || all(shape).stream()
+                        .anyMatch(part -> part instanceof JsonLikeShape
+                                || part instanceof PropertiesShape
+                                || part instanceof JsonShape
+                                || part instanceof GraphShape
+                                || (part instanceof Scalar<?> && part.equals(TextScalars.TABLE.get(Locale.class)))
+                                || Subclasses.extensible(part) != null);
     }
 
     /** Returns the members of a record or class, or null for any other shape. */

@@ -12,6 +12,7 @@ import io.muster.codec.shape.OwnedField;
 import io.muster.codec.shape.Shape;
 import io.muster.codec.shape.ShapeBuilder;
 import io.muster.codec.shape.ShapeCache;
+import io.muster.codec.shape.ShapeWalk;
 import io.muster.codec.shape.StoredNames;
 import io.muster.codec.shape.Subclasses;
 import io.muster.codec.type.CodecProblem;
@@ -145,9 +146,16 @@ public final class ObjectState {
         return sum;
     }
 
-    /** Returns whether the state may have a cycle. A version that cannot store cycles has another digest for it. */
-    public boolean mayHaveCycles() {
-        return fields.stream().anyMatch(field -> Graphs.canOccurIn(field.codec().shape()));
+    /**
+     * Returns what a handler adds to its release number, so that no version of Muster with another digest for some
+     * value of these fields compares digests with it. It depends only on the declared types.
+     */
+    public int digestRevision() {
+        return (anyField(Graphs::canOccurIn) ? 2 : 0) + (anyField(ShapeWalk::exceedsOldDigests) ? 4 : 0);
+    }
+
+    private boolean anyField(Predicate<Shape<?>> test) {
+        return fields.stream().anyMatch(field -> test.test(field.codec().shape()));
     }
 
     /** Returns whether {@link #freezeDigest} leaves most of the work for later. */

@@ -7,6 +7,7 @@ import io.muster.codec.shape.Shape;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -61,6 +62,25 @@ class ReleasedDigestsTest {
                 "arrays 4, empties 2, maps 4, numbers 2, optionals 3, properties 1, references 4, sums 3, texts 4,"
                         + " untyped 7",
                 String.join(", ", largest));
+    }
+
+    static final class Kinds {
+        Map<String, List<Leaf>> plain;
+        Map<Locale, String> locales;
+        Map<String, Object> untyped;
+        Properties properties;
+        Sum deep;
+        Link cyclic;
+    }
+
+    @Test
+    void onlyAStateThatAReleasedVersionMayFailToHashGetsAnotherRevision() {
+        Map.of("plain", 0, "locales", 4, "untyped", 4, "properties", 4, "deep", 4, "cyclic", 6)
+                .forEach((name, revision) -> {
+                    ObjectState state = ObjectState.find(
+                            codecs, Kinds.class, field -> field.getName().equals(name), "");
+                    assertEquals(revision, state.digestRevision(), name);
+                });
     }
 
     @Test

@@ -418,9 +418,8 @@ public final class BeanStateMachine
     public long release() {
         long sum = 0;
         for (ReplicatedBean<?> bean : beans) {
-            sum = 31 * sum
-                    + ReleaseFingerprint.of(bean.javaClass())
-                    + (bean.state().mayHaveCycles() ? 2 : 0);
+            long ofClasses = ReleaseFingerprint.of(bean.javaClass());
+            sum = 31 * sum + ofClasses + bean.state().digestRevision();
         }
         return sum;
     }

@@ -13,6 +13,7 @@ import io.muster.apply.ApplyLimits;
 import io.muster.apply.Envelope;
 import io.muster.apply.ReplicatedState;
 import io.muster.apply.UnreadableStateException;
+import io.muster.bytecode.ReleaseFingerprint;
 import io.muster.cdi.Container;
 import io.muster.cdi.Deterministic;
 import io.muster.cdi.Read;
@@ -47,6 +48,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
@@ -147,6 +149,26 @@ class BeanStateTest {
         public int size() {
             return notes.size();
         }
+    }
+
+    /** A bean with a value that an older version may fail to hash. */
+    @Replicated
+    public static class Languages {
+        private final List<Locale> used = new ArrayList<>();
+
+        @Write
+        public int add(String language) {
+            used.add(Locale.of(language));
+            return used.size();
+        }
+    }
+
+    @Test
+    void aStateThatAnOlderVersionMayFailToHashHasAnotherRelease() {
+        BeanStateMachine plain = Replica.of(Journal.class).machine();
+        assertEquals(ReleaseFingerprint.of(Journal.class), plain.release());
+        BeanStateMachine languages = Replica.of(Languages.class).machine();
+        assertNotEquals(ReleaseFingerprint.of(Languages.class), languages.release());
     }
 
     /** The beans of one group on one replica. */
