@@ -103,9 +103,8 @@ public record GroupContext(
 
     /** Tells the other groups if this group's state shows that all members read all values. */
     void shareUpgrade() {
-        if (state.handler() instanceof UpgradedHandler service
-                ? service.allowsAllValues()
-                : state.state().allowsAllValues()) {
+        if (state.state().allowsAllValues()
+                || (state.handler() instanceof UpgradedHandler service && service.allowsAllValues())) {
             node.peerAdmission().peerRegistry().onAllValuesStored();
         }
     }

@@ -2,6 +2,7 @@ package io.muster.testing.host;
 
 import io.muster.ApplyContext;
 import io.muster.CommandRejectedException;
+import io.muster.apply.UpgradedHandler;
 import io.muster.apply.WorkSource;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.view.StateObject;
@@ -33,6 +34,7 @@ final class WatchedHandler
                 ApplicationCode.Provider,
                 Inspectable,
                 Rewindable,
+                UpgradedHandler,
                 WorkSource,
                 RecentFailures.Provider {
     private final CommandHandler replica;
@@ -185,6 +187,11 @@ final class WatchedHandler
     @Override
     public int number(byte[] command) {
         return replica.number(command);
+    }
+
+    @Override
+    public boolean allowsAllValues() {
+        return replica instanceof UpgradedHandler service && service.allowsAllValues();
     }
 
     @Override
