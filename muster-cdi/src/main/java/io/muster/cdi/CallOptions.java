@@ -7,6 +7,7 @@ import io.muster.cdi.options.DeferredWork;
 import io.muster.cdi.options.KeyClaim;
 import io.muster.cdi.options.OptionScope;
 import io.muster.cdi.options.OptionScope.Options;
+import io.muster.cdi.options.OptionScope.Place;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * already failed: {@link #retry} repeats the call with the id from its exception.
  *
  * <p>A block with a key or an id covers one write. A second write in the block is rejected before it is sent, unless
- * the first one had no result. An inner block without a key or an id inherits them.
+ * the first one had no result. A write in an inner block without a key gets one that is derived from the enclosing
+ * block's. With {@code muster.idempotency.second-write=error}, it gets that block's key or id itself.
  *
  * <p>The options apply to calls made by the thread that runs the block. If the block returns a stage or a {@code Uni}
  * before any write, the key follows it through its subscription and through reads of replicated beans. Work that goes
@@ -152,12 +154,12 @@ public final class CallOptions {
      * @throws X if the block throws it
      * @throws IllegalStateException if the block returns unfinished work that an unused key cannot follow
      */
-    @SuppressWarnings({"unchecked", "NullAway"}) // the block's own result, or a Uni in place of a Uni
+    @SuppressWarnings({"unchecked", "NullAway"}) // the block's own result, or one of the same type
     public <T extends @Nullable Object, X extends Exception> T call(Call<T, X> call) throws X {
         OptionScope scope = OptionScope.of(values);
         OptionScope outer = OptionScope.swap(scope);
         try {
-            return (T) DeferredWork.covered(scope, call.call());
+            return (T) DeferredWork.covered(scope, outer, call.call());
         } finally {
             OptionScope.swap(outer);
         }
@@ -239,7 +241,7 @@ public final class CallOptions {
 
         /** Returns the idempotency key of the write in this block, if it has one. */
         public Optional<String> key() {
-            return Optional.ofNullable(scope.claim()).map(claim -> claim.key(KeyClaim.Share.WHOLE));
+            return Optional.ofNullable(scope.claim()).map(claim -> claim.key(KeyClaim.Share.WHOLE, ""));
         }
 
         /** Returns the command id of the write in this block, if it has one. */
@@ -254,15 +256,15 @@ public final class CallOptions {
          * @throws IllegalStateException if another write has already reserved them
          */
         public void take(String write) {
-            if (scope.claim() != null) {
-                scope.claim().take(write, scope.inner(), !scope.inner());
+            if (scope.claim() != null && scope.place() == Place.OWN) {
+                scope.claim().take(write, Place.OWN, true);
             }
         }
 
         /** Releases the key and the id after a write had no result, so that the block can repeat the write. */
         public void giveBack() {
-            if (scope.claim() != null) {
-                scope.claim().giveBack(KeyClaim.Share.WHOLE, scope.inner());
+            if (scope.claim() != null && scope.place() == Place.OWN) {
+                scope.claim().giveBack(KeyClaim.Share.WHOLE, "");
             }
         }
     }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.CommandId;
 import io.muster.IdempotencyConflictException;
+import io.muster.cdi.service.ServiceRuntime;
 import io.muster.testing.scale.Timeouts;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -19,6 +21,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +66,18 @@ class InheritedKeysTest {
 
         public CompletionStage<Integer> paidStage(String order) {
             return CompletableFuture.completedStage(paid(order));
+        }
+    }
+
+    /** A reactive type that is no {@code Future}, and tells by a method of its own that it has ended. */
+    public static final class Ended implements Flow.Publisher<Integer> {
+        public boolean isComplete() {
+            return true;
+        }
+
+        @Override
+        public void subscribe(Flow.Subscriber<? super Integer> subscriber) {
+            subscriber.onComplete();
         }
     }
 
@@ -126,6 +143,10 @@ class InheritedKeysTest {
         return uni.await().atMost(Timeouts.seconds(30));
     }
 
+    private static CommandId newId(Container of) {
+        return of.get(ServiceRuntime.class).services().node().group("default").newCommand();
+    }
+
     private static void assertPaysOnce(String order, Supplier<Integer> request) {
         for (int i = 0; i < 3; i++) {
             assertEquals(1, request.get());
@@ -136,7 +157,118 @@ class InheritedKeysTest {
     @Test
     void anInnerBlockInheritsTheKey() {
         assertPaysOnce("a", () -> CallOptions.key("a").call(() -> INNER.call(() -> till.pay("a", 1))));
-        assertPaysOnce("a", () -> CallOptions.key("a").call(() -> till.pay("a", 1)));
+    }
+
+    @Test
+    void theOnlyWriteOfABlockGetsItsKeyOrIdItself() {
+        try (Container strict = Container.with(Map.of("muster.idempotency.second-write", "error"), Till.class)) {
+            Till bean = strict.get(Till.class);
+            CommandId id = newId(strict);
+            for (CallOptions options : List.of(CallOptions.retry(id), CallOptions.key("a"))) {
+                int first = options.call(() -> INNER.call(() -> bean.pay("a", 1)));
+                assertEquals(first, options.call(() -> bean.pay("a", 1)));
+            }
+            assertEquals(2, bean.paid("a"));
+            assertThrows(IdempotencyConflictException.class, () -> CallOptions.key("a")
+                    .run(() -> INNER.run(() -> bean.pay("a", 2))));
+        }
+    }
+
+    @Test
+    void theOwnWriteKeepsItsKeyWhicheverInnerWritesRun() {
+        for (int first = 0; first < 2; first++) {
+            String order = "l" + first;
+            AtomicBoolean audits = new AtomicBoolean(first == 0);
+            assertPaysOnce(order, () -> CallOptions.key(order).call(() -> {
+                if (audits.getAndSet(!audits.get())) {
+                    INNER.run(() -> till.pay("l-audit", 1));
+                }
+                return till.pay(order, 1);
+            }));
+        }
+    }
+
+    @Test
+    void anInnerWriteWithOtherArgumentsRunsWithoutTheKey() {
+        for (int i = 1; i <= 3; i++) {
+            int cents = i;
+            assertEquals(1, CallOptions.key("m").call(() -> {
+                INNER.run(() -> {
+                    till.pay("m-audit", cents);
+                    till.payStage("m-audit", cents).toCompletableFuture().join();
+                    new Bulk().add(() -> till.pay("m-audit", cents)).commit();
+                });
+                return till.pay("m", 1);
+            }));
+        }
+        assertEquals(18, till.paid("m-audit"));
+    }
+
+    @Test
+    void anotherInnerWriteDoesNotTakeAKeyThatWasGivenBack() {
+        CallOptions keyed = CallOptions.key("n");
+        keyed.run(() -> {
+            CallOptions.Block block = CallOptions.current().orElseThrow();
+            block.take("Till.payStage");
+            block.giveBack();
+            INNER.run(() -> till.pay("n-audit", 1));
+        });
+        assertPaysOnce("n", () -> keyed.call(() -> till.pay("n", 1)));
+    }
+
+    @Test
+    void anInnerWriteDoesNotTakeTheIdOfARetry() {
+        CallOptions retry = CallOptions.retry(newId(container));
+        assertEquals(1, retry.call(() -> {
+            INNER.run(() -> till.pay("o-audit", 5));
+            return till.pay("o", 1);
+        }));
+        assertEquals(1, retry.call(() -> till.pay("o", 1)));
+    }
+
+    @Test
+    void theKeyFollowsAUniAfterTheWritesOfInnerBlocks() {
+        assertPaysOnce(
+                "p",
+                () -> await(CallOptions.key("p").call(() -> {
+                    CallOptions.key("p-fee").run(() -> till.pay("p-fee", 1));
+                    INNER.run(() -> till.pay("p-audit", 1));
+                    return Uni.createFrom().voidItem().chain(() -> till.payUni("p"));
+                })));
+    }
+
+    @Test
+    void overlappingSubscriptionsWriteOnce() {
+        AtomicBoolean first = new AtomicBoolean(true);
+        AtomicReference<Uni<Integer>> work = new AtomicReference<>();
+        AtomicReference<CompletableFuture<Integer>> second = new AtomicReference<>();
+        work.set(CallOptions.key("q").call(() -> Uni.createFrom().deferred(() -> {
+            if (first.getAndSet(false)) {
+                second.set(work.get().subscribeAsCompletionStage());
+            }
+            return till.payUni("q");
+        })));
+        assertEquals(1, await(work.get()));
+        assertEquals(1, await(Uni.createFrom().completionStage(second.get())));
+        assertEquals(1, till.paid("q"));
+    }
+
+    @Test
+    void aRefusalLeavesTheCallersFutureAlone() {
+        CompletableFuture<Integer> shared = new CompletableFuture<>();
+        CallOptions keyed = CallOptions.key("r");
+        String message = assertThrows(IllegalStateException.class, () -> keyed.call(() -> shared))
+                .getMessage();
+        assertTrue(message.contains("may still run"), message);
+        CallOptions.Call<CompletableFuture<Integer>, RuntimeException> reads = () -> {
+            CompletionStage<Integer> unused = till.paidStage("r");
+            return shared;
+        };
+        IllegalStateException afterRead = assertThrows(
+                IllegalStateException.class, () -> await(Uni.createFrom().completionStage(keyed.call(reads))));
+        assertTrue(afterRead.getMessage().contains("may still run"), afterRead::toString);
+        assertFalse(shared.isDone());
+        assertTrue(keyed.call(Ended::new).isComplete());
     }
 
     @Test
@@ -150,9 +282,14 @@ class InheritedKeysTest {
 
     @Test
     void aSecondWriteInAnInnerBlockRunsWithAWarningUnlessItIsRefused() {
-        try (Warnings warnings = new Warnings()) {
-            assertPaysOnce("c", () -> payAndAudit(till));
-            assertEquals(3, till.paid("c-audit"));
+        try (Warnings warnings = new Warnings();
+                Container lenient = Container.of(Till.class)) {
+            Till bean = lenient.get(Till.class);
+            for (int i = 0; i < 3; i++) {
+                assertEquals(1, payAndAudit(bean));
+            }
+            assertEquals(1, bean.paid("c"));
+            assertEquals(3, bean.paid("c-audit"));
             assertEquals(1, warnings.with("MUSTER-0119 Till.pay").size());
         }
         try (Container strict = Container.with(Map.of("muster.idempotency.second-write", "error"), Till.class)) {
@@ -222,7 +359,7 @@ class InheritedKeysTest {
         CallOptions keyed = CallOptions.key("i");
         Supplier<Uni<Integer>> pending = () -> Uni.createFrom().completionStage(check::copy);
         List<Supplier<?>> requests = List.of(
-                () -> keyed.call(() -> check.thenCompose(n -> till.payStage("i", 1))),
+                () -> keyed.call(() -> check.thenCompose(n -> till.payStage("i-late", 1))),
                 () -> await(keyed.call(() -> pending.get().chain(() -> till.payUni("i")))),
                 () -> await(keyed.call(
                         () -> till.paidUni("i").chain(() -> pending.get()).chain(() -> till.payUni("i")))),
@@ -255,7 +392,9 @@ class InheritedKeysTest {
                 assertThrows(CompletionException.class, stage::join).getCause());
 
         CallOptions alone = keyed.ignoringArguments().timeout(Duration.ofSeconds(30));
-        assertEquals(20, alone.call(() -> INNER.call(() -> till.pay("j", 25))));
+        assertEquals(20, alone.call(() -> till.pay("j", 25)));
+        assertEquals(20, alone.call(() -> INNER.call(() -> till.pay("j-inner", 20))));
+        assertEquals(20, alone.call(() -> INNER.call(() -> till.pay("j-inner", 25))));
         assertEquals(
                 20,
                 alone.call(() -> till.payStage("j", 25)).toCompletableFuture().join());

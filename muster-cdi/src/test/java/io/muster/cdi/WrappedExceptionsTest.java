@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.ApplicationFailedException;
+import io.muster.MusterException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.LocalDate;
@@ -44,13 +45,29 @@ class WrappedExceptionsTest {
         }
     }
 
+    @ApplicationScoped
+    public static class Mapper {
+        public String code(MusterException failure) {
+            return failure.code();
+        }
+    }
+
     /** Calls from a thread whose stack has no class that names the wrapper. */
     static final class Unaware {
         private Unaware() {}
 
         static String thrownBy(Dates dates) {
-            return CompletableFuture.runAsync(() -> dates.set("x"), Thread::startVirtualThread)
-                    .handle((nothing, e) -> e.getCause().getClass().getSimpleName())
+            return thrownIn(CompletableFuture.runAsync(() -> dates.set("x"), Thread::startVirtualThread));
+        }
+
+        static String thrownLaterBy(Dates dates) {
+            return thrownIn(CompletableFuture.supplyAsync(() -> dates.setLater("x"), Thread::startVirtualThread)
+                    .join());
+        }
+
+        static String thrownIn(CompletionStage<?> stage) {
+            return stage.handle((nothing, e) -> e.getCause().getClass().getSimpleName())
+                    .toCompletableFuture()
                     .join();
         }
     }
@@ -75,6 +92,22 @@ class WrappedExceptionsTest {
             assertEquals(
                     true,
                     container.get(Form.class).isWrapped().toCompletableFuture().join());
+            assertEquals("ApplicationFailedException", Unaware.thrownBy(container.get(Dates.class)));
+        }
+    }
+
+    @Test
+    void aCallerThatNamesTheWrapperGetsItInAStage() {
+        try (Container container = Container.of(Dates.class)) {
+            Dates dates = container.get(Dates.class);
+            assertEquals("ApplicationFailedException", Unaware.thrownIn(dates.setLater("x")));
+            assertEquals("DateTimeParseException", Unaware.thrownLaterBy(dates));
+        }
+    }
+
+    @Test
+    void aBeanThatNamesTheSuperclassGetsTheWrapper() {
+        try (Container container = Container.of(Dates.class, Mapper.class)) {
             assertEquals("ApplicationFailedException", Unaware.thrownBy(container.get(Dates.class)));
         }
     }

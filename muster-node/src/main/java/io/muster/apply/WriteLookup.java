@@ -2,9 +2,11 @@ package io.muster.apply;
 
 import io.muster.ClusterStatus;
 import io.muster.CommandResult;
+import io.muster.CommandTimeoutException;
 import io.muster.Group;
 import io.muster.Host;
 import io.muster.MusterException;
+import io.muster.RequestException;
 import io.muster.Requests;
 import io.muster.codec.RecentFailures;
 import io.muster.codec.msgpack.Packer;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what the reply to a write leaves out: the details of its exception, and the result under a key that has
- * conflicted. Its futures never fail. A leader of an older version has no answer, which counts as not found.
+ * conflicted. A leader of an older version has no answer, which counts as not found.
  *
  * <pre>
  * request  str group, then 1, int index | 2, str key
@@ -48,7 +50,7 @@ public record WriteLookup(Group group, @Nullable Requests requests, RecentFailur
     private static final int RESULT = 2;
     private static final byte[] NOTHING = {};
 
-    /** Waits for a future of this class. Returns {@code otherwise} after an interrupt, since the call has a result. */
+    /** Waits for {@link #failures}. Returns {@code otherwise} after an interrupt, since the call has a result. */
     public static <T> T await(Host host, CompletableFuture<T> future, T otherwise) {
         try {
             return future.isDone() ? future.join() : host.await(future, LONG_WAIT.plus(TIMEOUT));
@@ -58,6 +60,24 @@ public record WriteLookup(Group group, @Nullable Requests requests, RecentFailur
         } catch (ExecutionException | TimeoutException | MusterException e) {
             return otherwise;
         }
+    }
+
+    /**
+     * Waits for {@link #result}.
+     *
+     * @throws CommandTimeoutException if the leader has not answered
+     */
+    public static Optional<CommandResult> awaitResult(Host host, CompletableFuture<Optional<CommandResult>> future) {
+        return await(host, future.thenApply(Optional::of).exceptionally(failure -> Optional.empty()), Optional.empty())
+                .orElseThrow(WriteLookup::unanswered);
+    }
+
+    /** Has no command id, because only a retry with the key finds the result. */
+    private static CommandTimeoutException unanswered() {
+        return new CommandTimeoutException(
+                "the idempotency key has been used, and no leader has supplied its result. Repeat the call with that"
+                        + " key",
+                null);
     }
 
     /** Finds the {@code count} exceptions of an entry on this node's replica, or else on the leader's. */
@@ -75,7 +95,10 @@ public record WriteLookup(Group group, @Nullable Requests requests, RecentFailur
                 .exceptionally(failure -> RecentFailures.OfEntry.none());
     }
 
-    /** Asks the leader for the result under an idempotency key, and records its index in the caller's session. */
+    /**
+     * Asks the leader for the result under an idempotency key, and records its index in the caller's session. The
+     * future fails with {@link CommandTimeoutException} if the leader does not answer.
+     */
     public CompletableFuture<Optional<CommandResult>> result(String key, ClientSession session) {
         return ask(RESULT, out -> out.string(key))
                 .thenApply(answer -> {
@@ -90,14 +113,26 @@ public record WriteLookup(Group group, @Nullable Requests requests, RecentFailur
                     }
                     return Optional.of(result);
                 })
-                .exceptionally(failure -> Optional.empty());
+                .exceptionally(failure -> {
+                    if (failure.getCause() instanceof RequestException refusal && !isTransient(refusal)) {
+                        return Optional.empty();
+                    }
+                    throw unanswered();
+                });
+    }
+
+    private static boolean isTransient(RequestException failure) {
+        return failure.retryable() && failure.reason() != RequestException.Reason.NOT_SERVED;
     }
 
     private CompletableFuture<byte[]> ask(int operation, Consumer<Packer> argument) {
         ClusterStatus status = group.status();
         String leader = status.leaderId();
-        if (requests == null || leader == null || (operation == FAILURES && leader.equals(status.nodeId()))) {
+        if (requests == null || (operation == FAILURES && status.nodeId().equals(leader))) {
             return CompletableFuture.completedFuture(NOTHING);
+        }
+        if (leader == null) {
+            return CompletableFuture.failedFuture(unanswered());
         }
         Packer out = new Packer();
         out.string(group.name());

@@ -74,7 +74,7 @@ public final class RuntimeKeys {
             .byDefault("auto")
             .describe("How a caller gets an undeclared exception: as the `original`, or `wrapped` in an"
                     + " `ApplicationFailedException`. `auto` wraps it only if a bean or a calling class names that"
-                    + " class.");
+                    + " class or `MusterException`.");
 
     public static final ConfigKey<Consistency> READ_DEFAULT = KEYS.choice(
                     "muster.read.default", "linearizable", "lease", "session", "local")

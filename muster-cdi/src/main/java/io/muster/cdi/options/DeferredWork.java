@@ -1,10 +1,13 @@
 package io.muster.cdi.options;
 
+import io.muster.cdi.options.OptionScope.Place;
 import io.muster.platform.DeferredTypes;
 import java.lang.reflect.Method;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -14,37 +17,61 @@ import org.jspecify.annotations.Nullable;
  * Uni}, and the completion of a replicated bean's read. Work that goes on anywhere else is refused.
  */
 public final class DeferredWork {
+    /** The methods by which the futures of the JDK, Vert.x and Kotlin tell that they have ended. */
+    private static final Set<String> DONE = Set.of("isDone", "isComplete", "isCompleted");
+
     private DeferredWork() {}
 
     /**
-     * Returns the result of a block, or a {@code Uni} that runs it with the block's key.
+     * Returns the result of a block, or a {@code Uni} or future that stands for it.
      *
+     * @param outer the scope of the enclosing block, or null
      * @throws IllegalStateException if a write of the returned work would not get the key
      */
-    public static @Nullable Object covered(OptionScope scope, @Nullable Object result) {
+    public static @Nullable Object covered(OptionScope scope, @Nullable OptionScope outer, @Nullable Object result) {
         KeyClaim claim = scope.claim();
         if (claim == null
-                || scope.inner()
-                || claim.isReached()
+                || scope.place() != Place.OWN
                 || result == null
                 || !DeferredTypes.isDeferred(result.getClass())) {
+            return result;
+        }
+        if (outer != null && outer.claim() != null) {
+            // This block answers for the work that it returns.
+            outer.claim().reach();
+        }
+        if (claim.isReached()) {
             return result;
         }
         Class<?> uni = DeferredTypes.asUni(result.getClass());
         if (uni != null) {
             return withKey(scope, claim, uni, result);
         }
-        Future<?> work = result instanceof CompletionStage<?> stage
-                ? stage.toCompletableFuture()
-                : result instanceof Future<?> future ? future : null;
-        if (work instanceof CompletableFuture<?> future ? claim.watch(future) : work != null && work.isDone()) {
-            return result;
+        Object work = result instanceof CompletionStage<?> stage ? stage.toCompletableFuture() : result;
+        if (work instanceof CompletableFuture<?> future && !future.isDone()) {
+            // Others may share the block's future, so only a copy ever fails.
+            CompletableFuture<@Nullable Object> copy = future.newIncompleteFuture();
+            if (claim.watch(future, copy)) {
+                relay(future, copy);
+                return copy.getClass() == future.getClass() && result instanceof Future ? copy : result;
+            }
         }
-        if (work != null) {
-            // This keeps a last step that has not begun from writing without the key.
-            work.cancel(false);
+        if (claim.isLost() && !isDone(work)) {
+            throw claim.dropped();
         }
-        throw claim.dropped();
+        return result;
+    }
+
+    private static boolean isDone(Object work) {
+        if (work instanceof Future<?> future) {
+            return future.isDone();
+        }
+        for (Method method : work.getClass().getMethods()) {
+            if (DONE.contains(method.getName()) && method.getParameterCount() == 0 && method.trySetAccessible()) {
+                return invoke(method, work) instanceof Boolean done && done;
+            }
+        }
+        return false;
     }
 
     /** Uses reflection, because Mutiny is optional. */
@@ -56,9 +83,21 @@ public final class DeferredWork {
             Method subscribe = uni.getMethod(
                     "subscribeAsCompletionStage",
                     Class.forName("io.smallrye.mutiny.Context", false, uni.getClassLoader()));
+            KeyClaim unused = claim.copy();
+            AtomicBoolean subscribed = new AtomicBoolean();
             Function<Object, Object> deferred = context -> {
-                Supplier<CompletableFuture<?>> start =
-                        () -> run(scope, claim, () -> (CompletableFuture<?>) invoke(subscribe, work, context));
+                Supplier<CompletableFuture<?>> subscription =
+                        () -> (CompletableFuture<?>) invoke(subscribe, work, context);
+                Supplier<CompletableFuture<?>> start = () -> {
+                    CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
+                    if (subscribed.getAndSet(true)) {
+                        // The reads that the block has begun carry the claim of the first subscription.
+                        claim.whenIdle(() -> run(scope, unused.copy(), subscription, outcome));
+                    } else {
+                        run(scope, claim, subscription, outcome);
+                    }
+                    return outcome;
+                };
                 return invoke(ofStage, factory, start);
             };
             return invoke(from.getReturnType().getMethod("context", Function.class), factory, deferred);
@@ -68,29 +107,44 @@ public final class DeferredWork {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the subscriber gets the outcome
-    private static CompletableFuture<@Nullable Object> run(
-            OptionScope scope, KeyClaim claim, Supplier<CompletableFuture<?>> subscription) {
-        CompletableFuture<@Nullable Object> outcome = new CompletableFuture<>();
-        claim.renew();
-        claim.watch(outcome);
-        scope.carry(() -> {
-                    CompletableFuture<?> running = subscription.get();
-                    outcome.whenComplete((value, failure) -> running.cancel(false));
-                    running.whenComplete((value, failure) -> {
-                        if (failure == null) {
-                            outcome.complete(value);
-                        } else {
-                            outcome.completeExceptionally(failure);
-                        }
-                    });
-                })
-                .run();
-        return outcome;
+    private static void run(
+            OptionScope scope,
+            KeyClaim claim,
+            Supplier<CompletableFuture<?>> subscription,
+            CompletableFuture<@Nullable Object> outcome) {
+        if (outcome.isDone()) {
+            return;
+        }
+        claim.watch(outcome, outcome);
+        Runnable subscribe = () -> {
+            CompletableFuture<?> running = subscription.get();
+            // This subscription is Muster's own. Its end keeps the remaining steps from writing without the key.
+            outcome.whenComplete((value, failure) -> running.cancel(false));
+            relay(running, outcome);
+        };
+        new OptionScope(scope.options(), claim, Place.OWN).carry(subscribe).run();
     }
 
-    private static Object invoke(Method method, Object target, Object argument) {
+    /** Passes the result of a future to its copy, and the caller's cancellation of the copy back. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the copy has the outcome
+    private static void relay(CompletableFuture<?> source, CompletableFuture<@Nullable Object> copy) {
+        source.whenComplete((value, failure) -> {
+            if (failure == null) {
+                copy.complete(value);
+            } else {
+                copy.completeExceptionally(failure);
+            }
+        });
+        copy.whenComplete((value, failure) -> {
+            if (copy.isCancelled()) {
+                source.cancel(false);
+            }
+        });
+    }
+
+    private static Object invoke(Method method, Object target, Object... arguments) {
         try {
-            return method.invoke(target, argument);
+            return method.invoke(target, arguments);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(method + " has failed", e);
         }

@@ -1,32 +1,45 @@
 package io.muster.cdi.options;
 
 import io.muster.CommandId;
+import io.muster.cdi.options.OptionScope.Place;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** The idempotency key or command id of a block, which the first write in that block takes. Thread-safe. */
+/**
+ * The idempotency key or command id of a block. The block's own write always gets it unchanged, so that a repeated
+ * request finds its result whichever inner writes run, and on a node of any release. Thread-safe.
+ */
 public final class KeyClaim {
     private final @Nullable String key;
     private final @Nullable CommandId id;
     private final boolean keyAlone;
 
     // Guarded by this.
-    private @Nullable String usedBy;
-    private boolean usedInOwnBlock;
+    private final Set<String> derived = new HashSet<>();
+    private final List<Runnable> waiting = new ArrayList<>();
+    private @Nullable String takenBy;
+    private boolean held;
+    private boolean written;
     private int carriers;
+    private @Nullable CompletableFuture<?> outcome;
 
     private volatile boolean reached;
-    private volatile @Nullable CompletableFuture<?> work;
+    private volatile @Nullable Future<?> work;
 
     /** What a write gets from a claim. */
     public enum Share {
         /** The key or the id. */
         WHOLE,
-        /** A key that is derived from the block's, because a write in an inner block has taken that. */
+        /** A key that is derived from the block's key and the name of a write in an inner block. */
         DERIVED,
-        /** Nothing, because the write is in an inner block and another write has taken the key. */
+        /** Nothing. */
         NONE
     }
 
@@ -36,12 +49,14 @@ public final class KeyClaim {
         this.keyAlone = keyAlone;
     }
 
-    /** Returns the key for a share, or null. */
-    public @Nullable String key(Share share) {
+    /** Returns the key for the share of a write, or null. */
+    public @Nullable String key(Share share, String write) {
         if (key == null || share == Share.NONE) {
             return null;
         }
-        return share == Share.WHOLE ? key : "after:" + UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
+        return share == Share.WHOLE
+                ? key
+                : "inner:" + UUID.nameUUIDFromBytes((write + " " + key).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the command id for a share, or null. */
@@ -53,37 +68,54 @@ public final class KeyClaim {
         return keyAlone;
     }
 
-    /** Returns what the next write would get. */
-    public synchronized Share next(boolean inner) {
-        return usedBy == null ? Share.WHOLE : inner ? Share.NONE : Share.DERIVED;
+    /**
+     * Returns what a write would get.
+     *
+     * @param onlyOne whether the block has only one write, which may therefore be in an inner block
+     */
+    public synchronized Share next(String write, Place place, boolean onlyOne) {
+        boolean beside = place == Place.INNER && !onlyOne;
+        if (held || (beside && key == null)) {
+            return Share.NONE;
+        }
+        if (takenBy != null) {
+            return place == Place.OWN || write.equals(takenBy) ? Share.WHOLE : Share.NONE;
+        }
+        return !beside ? Share.WHOLE : derived.contains(write) ? Share.NONE : Share.DERIVED;
     }
 
     /**
-     * Reserves a share for a write.
+     * Reserves what {@link #next} returns.
      *
-     * @param inner whether the write is in an inner block
-     * @param onlyOne whether a second write is refused even if one of the two is in an inner block
      * @throws IllegalStateException if the write is refused
      */
-    public synchronized Share take(String write, boolean inner, boolean onlyOne) {
-        Share share = next(inner);
-        if (share != Share.WHOLE && (onlyOne || (!inner && (usedInOwnBlock || key == null)))) {
-            throw new IllegalStateException(
-                    this + " covers one write and was used for " + usedBy + "; call " + write + " in a separate block");
+    public synchronized Share take(String write, Place place, boolean onlyOne) {
+        Share share = next(write, place, onlyOne);
+        if (share == Share.NONE && (onlyOne || place == Place.OWN)) {
+            throw new IllegalStateException(this + " covers one write and was used for " + takenBy + "; call " + write
+                    + " in a separate block");
         }
-        reached = true;
-        usedBy = share == Share.WHOLE ? write : usedBy;
-        usedInOwnBlock |= !inner;
+        written = true;
+        if (share == Share.WHOLE) {
+            takenBy = write;
+            held = true;
+            reached = true;
+        } else if (share == Share.DERIVED) {
+            derived.add(write);
+        }
         return share;
     }
 
     /** Releases the share of a write that had no result, so that the block can repeat the write. */
-    public synchronized void giveBack(Share share, boolean inner) {
-        usedBy = share == Share.WHOLE ? null : usedBy;
-        usedInOwnBlock &= inner;
+    public synchronized void giveBack(Share share, String write) {
+        if (share == Share.WHOLE) {
+            held = false;
+        } else if (share == Share.DERIVED) {
+            derived.remove(write);
+        }
     }
 
-    /** Records that a write has been called with this claim, although it may take it later on another thread. */
+    /** Records that the block has begun deferred work that has a key, so that this claim need not follow it. */
     public void reach() {
         reached = true;
     }
@@ -93,16 +125,16 @@ public final class KeyClaim {
     }
 
     boolean hasEnded() {
-        CompletableFuture<?> watched = work;
+        Future<?> watched = work;
         return watched != null && watched.isDone();
     }
 
-    /** Frees the claim for another run of the deferred work, which then repeats its write under the same key. */
-    synchronized void renew() {
-        usedBy = null;
-        usedInOwnBlock = false;
-        reached = false;
-        work = null;
+    /** Returns a claim for another run of the deferred work, which then repeats its write under the same key. */
+    synchronized KeyClaim copy() {
+        KeyClaim copy = new KeyClaim(key, id, keyAlone);
+        copy.derived.addAll(derived);
+        copy.written = written;
+        return copy;
     }
 
     /** Counts a task that may still lead to a write with this claim. */
@@ -110,27 +142,55 @@ public final class KeyClaim {
         carriers++;
     }
 
-    /** Ends such a task. Fails the watched work if it goes on where the claim cannot follow. */
+    /** Ends such a task. Fails the outcome of the watched work if that goes on where the claim cannot follow. */
     void leave() {
         CompletableFuture<?> lost;
+        List<Runnable> ready;
         synchronized (this) {
-            lost = --carriers == 0 && !reached ? work : null;
+            if (--carriers > 0) {
+                return;
+            }
+            lost = isLost() ? outcome : null;
+            ready = List.copyOf(waiting);
+            waiting.clear();
         }
-        if (lost != null && !lost.isDone()) {
+        if (lost != null && !hasEnded()) {
             lost.completeExceptionally(dropped());
         }
+        ready.forEach(Runnable::run);
     }
 
-    /** Sets the work that {@link #leave} fails. Returns false if nothing can lead the claim to a write any more. */
-    synchronized boolean watch(CompletableFuture<?> pending) {
+    /** Runs an action once no task carries this claim. */
+    void whenIdle(Runnable action) {
+        synchronized (this) {
+            if (carriers > 0) {
+                waiting.add(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    /** Returns whether the block has not written, and no task can lead the claim to a write. */
+    synchronized boolean isLost() {
+        return carriers == 0 && !reached && !written;
+    }
+
+    /**
+     * Sets the work at whose end the claim ends, and the future that {@link #leave} fails in its place.
+     *
+     * @return whether a task carries the claim
+     */
+    synchronized boolean watch(Future<?> pending, CompletableFuture<?> failing) {
         work = pending;
-        return carriers > 0 || reached || pending.isDone();
+        outcome = failing;
+        return carriers > 0;
     }
 
     IllegalStateException dropped() {
         return new IllegalStateException(this + " is unused, and its block has returned work that goes on in another"
-                + " thread, where a write would not have it. Put the block around the write itself, as in"
-                + " chain(() -> CallOptions.key(key).call(() -> bean.write()))");
+                + " thread. A write of that work may still run, without the key. Put the block around the write itself,"
+                + " as in chain(() -> CallOptions.key(key).call(() -> bean.write()))");
     }
 
     @Override

@@ -9,10 +9,19 @@ import org.jspecify.annotations.Nullable;
  * One execution of a block of {@code CallOptions}.
  *
  * @param claim the key or command id of this block or an enclosing one, or null
- * @param inner whether the claim is that of an enclosing block, or of a block that has returned deferred work
  */
-public record OptionScope(Options options, @Nullable KeyClaim claim, boolean inner) {
+public record OptionScope(Options options, @Nullable KeyClaim claim, Place place) {
     private static final ThreadLocal<@Nullable OptionScope> CURRENT = new ThreadLocal<>();
+
+    /** Where code runs, relative to the block that has the claim. */
+    public enum Place {
+        /** In that block itself. */
+        OWN,
+        /** In deferred work of that block. */
+        DEFERRED,
+        /** In an inner block, or in its deferred work. */
+        INNER
+    }
 
     /**
      * The values of a {@code CallOptions}.
@@ -32,13 +41,9 @@ public record OptionScope(Options options, @Nullable KeyClaim claim, boolean inn
         OptionScope outer = current();
         KeyClaim inherited = outer == null ? null : outer.claim;
         if (options.key == null && options.id == null) {
-            return new OptionScope(options, inherited, inherited != null);
+            return new OptionScope(options, inherited, Place.INNER);
         }
-        if (inherited != null) {
-            // This block answers for the deferred work that it returns.
-            inherited.reach();
-        }
-        return new OptionScope(options, new KeyClaim(options.key, options.id, options.keyAlone), false);
+        return new OptionScope(options, new KeyClaim(options.key, options.id, options.keyAlone), Place.OWN);
     }
 
     /** Returns the scope of the calling thread, or null. */
@@ -72,7 +77,7 @@ public record OptionScope(Options options, @Nullable KeyClaim claim, boolean inn
         }
         unused.enter();
         return () -> {
-            OptionScope outer = swap(new OptionScope(options, unused, true));
+            OptionScope outer = swap(new OptionScope(options, unused, place == Place.OWN ? Place.DEFERRED : place));
             try {
                 task.run();
             } finally {

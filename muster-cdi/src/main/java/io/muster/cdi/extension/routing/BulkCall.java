@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** An encoded write that waits in a {@link Bulk}. */
@@ -64,21 +65,23 @@ final class BulkCall implements Bulk.Call {
         BulkResult<byte[]> results;
         try {
             try {
-                results = group.callAll(commit.commands(), commit.options());
+                results = commit.attempt.send(() -> group.callAll(commit.commands(), commit.options()));
             } catch (IdempotencyConflictException e) {
                 results = commit.split(router.replies().awaitFirst(group, commit.attempt, session, e), e);
             }
         } catch (MusterException e) {
             throw commit.attempt.failed(e);
         }
-        return commit.decode(results, router.replies().await(commit.thrown(results)));
+        return commit.decode(results, router.replies().await(commit.thrown(results)), router.replies()::wraps);
     }
 
     @Override
     public CompletionStage<BulkResult<@Nullable Object>> commitAsync(List<Bulk.Call> all) {
         Commit commit = new Commit(all);
+        BooleanSupplier wraps = router.replies().wrapsLater(null);
         try {
-            return group.submitAll(commit.commands(), commit.options())
+            return commit.attempt
+                    .submit(() -> group.submitAll(commit.commands(), commit.options()))
                     .exceptionallyCompose(
                             failure -> CallRouter.causeOf(failure) instanceof IdempotencyConflictException e
                                     ? router.replies()
@@ -90,7 +93,8 @@ final class BulkCall implements Bulk.Call {
                         throw new CompletionException(
                                 cause instanceof MusterException known ? commit.attempt.failed(known) : cause);
                     })
-                    .thenCompose(results -> commit.thrown(results).thenApply(thrown -> commit.decode(results, thrown)));
+                    .thenCompose(results ->
+                            commit.thrown(results).thenApply(thrown -> commit.decode(results, thrown, wraps)));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(commit.attempt.failed(e));
         }
@@ -108,10 +112,11 @@ final class BulkCall implements Bulk.Call {
 
         Commit(List<Bulk.Call> all) {
             calls = all.stream().map(BulkCall.class::cast).toList();
-            attempt = WriteInvocation.ofBulk(calls.stream()
+            Duration longest = calls.stream()
                     .map(call -> call.timeout)
                     .max(Comparator.naturalOrder())
-                    .orElse(timeout));
+                    .orElse(timeout);
+            attempt = WriteInvocation.ofBulk(longest, router.secondWrites());
         }
 
         List<byte[]> commands() {
@@ -146,13 +151,14 @@ final class BulkCall implements Bulk.Call {
                     : router.replies().thrown(group, encoded.index(), failed, incomplete);
         }
 
-        BulkResult<@Nullable Object> decode(BulkResult<byte[]> encoded, RecentFailures.OfEntry thrown) {
+        BulkResult<@Nullable Object> decode(
+                BulkResult<byte[]> encoded, RecentFailures.OfEntry thrown, BooleanSupplier wraps) {
             attempt.answered();
             List<Callable<@Nullable Object>> outcomes = new ArrayList<>();
             for (int i = 0; i < calls.size(); i++) {
                 int position = i;
                 outcomes.add(() -> router.replies()
-                        .open(calls.get(position).method, encoded.get(position), encoded.index(), thrown));
+                        .open(calls.get(position).method, encoded.get(position), encoded.index(), thrown, wraps));
             }
             return new BulkResult<@Nullable Object>(encoded.index(), outcomes);
         }

@@ -49,6 +49,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -177,7 +178,7 @@ public final class CallRouter {
     private @Nullable Object write(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, WriteMethod method) throws Exception {
         Group group = groupOf(bean, caller);
-        WriteInvocation attempt = WriteInvocation.of(call, caller, method, defaults.writeTimeout());
+        WriteInvocation attempt = WriteInvocation.of(call, caller, method, defaults.writeTimeout(), secondWrites);
         Bulk.Recording bulk = caller.bulk();
         if (bulk != null) {
             byte[] command = encode(call, bean, method, attempt);
@@ -185,12 +186,14 @@ public final class CallRouter {
             return placeholder(call.getMethod().getReturnType(), method);
         }
         if (!method.invoker().isAsync()) {
-            return awaitWrite(call, caller, bean, method, group, attempt);
+            return open(method, attempt, awaitWrite(call, caller, bean, method, group, attempt), replies::wraps);
         }
         caller.onWrite();
+        BooleanSupplier wraps = replies.wrapsLater(caller);
         if (requests.shouldWait(method.invoker().method())) {
             try {
-                return CompletableFuture.completedFuture(awaitWrite(call, caller, bean, method, group, attempt));
+                Reply reply = awaitWrite(call, caller, bean, method, group, attempt);
+                return CompletableFuture.completedFuture(open(method, attempt, reply, wraps));
             } catch (Exception e) {
                 return CompletableFuture.failedFuture(e);
             }
@@ -203,23 +206,23 @@ public final class CallRouter {
                     : CompletableFuture.failedFuture(failure));
         }
         return sent.thenCompose(result -> reply(group, method, result))
-                .handleAsync((reply, failure) -> later(method, attempt, reply, failure), inRequest);
+                .handleAsync((reply, failure) -> later(method, attempt, reply, failure, wraps), inRequest);
     }
 
-    private @Nullable Object awaitWrite(
+    private Reply awaitWrite(
             InvocationContext call,
             CallerContext caller,
             ReplicatedBean<?> bean,
             WriteMethod method,
             Group group,
-            WriteInvocation attempt)
-            throws Exception {
+            WriteInvocation attempt) {
         CommandResult result = attempt.returned();
         try {
             if (result == null) {
                 byte[] command = encode(call, bean, method, attempt);
                 try {
-                    result = group.call(command, attempt.options(group, method.forward(), secondWrites));
+                    result = attempt.send(
+                            () -> group.call(command, attempt.options(group, method.forward(), secondWrites)));
                 } catch (IdempotencyConflictException e) {
                     result = replies.awaitFirst(group, attempt, caller.session(), e);
                 }
@@ -230,7 +233,7 @@ public final class CallRouter {
         byte[] outcome = result.bytes();
         RecentFailures.OfEntry thrown =
                 ResultCodec.isFailure(outcome) ? replies.await(thrown(group, method, result, outcome)) : null;
-        return open(method, attempt, new Reply(result, outcome, thrown));
+        return new Reply(result, outcome, thrown);
     }
 
     /**
@@ -253,7 +256,7 @@ public final class CallRouter {
         }
         try {
             byte[] command = encode(call, bean, method, attempt);
-            return group.submit(command, attempt.options(group, method.forward(), secondWrites));
+            return attempt.submit(() -> group.submit(command, attempt.options(group, method.forward(), secondWrites)));
         } catch (MusterException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -283,13 +286,14 @@ public final class CallRouter {
     private record Reply(CommandResult result, byte[] outcome, RecentFailures.@Nullable OfEntry thrown) {}
 
     /** Returns the value of a write's result, or throws its exception. */
-    private @Nullable Object open(WriteMethod method, WriteInvocation attempt, Reply reply) throws Exception {
+    private @Nullable Object open(WriteMethod method, WriteInvocation attempt, Reply reply, BooleanSupplier wraps)
+            throws Exception {
         if (method.timed() && !ResultCodec.isFailure(reply.outcome)) {
             attempt.returnedUnderTimeout(reply.result);
         } else {
             attempt.answered();
         }
-        return replies.open(method, reply.outcome, reply.result.index(), reply.thrown);
+        return replies.open(method, reply.outcome, reply.result.index(), reply.thrown, wraps);
     }
 
     private CompletableFuture<RecentFailures.OfEntry> thrown(
@@ -309,13 +313,17 @@ public final class CallRouter {
     }
 
     private @Nullable Object later(
-            WriteMethod method, WriteInvocation attempt, @Nullable Reply reply, @Nullable Throwable failure) {
+            WriteMethod method,
+            WriteInvocation attempt,
+            @Nullable Reply reply,
+            @Nullable Throwable failure,
+            BooleanSupplier wraps) {
         if (failure != null || reply == null) {
             Throwable cause = causeOf(failure);
             throw new CompletionException(cause instanceof MusterException known ? attempt.failed(known) : cause);
         }
         try {
-            return open(method, attempt, reply);
+            return open(method, attempt, reply, wraps);
         } catch (Exception e) {
             throw new CompletionException(e);
         }
@@ -345,15 +353,16 @@ public final class CallRouter {
     @SuppressWarnings("FutureReturnValueIgnored") // it is the answer of the call
     private @Nullable Object read(
             InvocationContext call, CallerContext caller, ReplicatedBean<?> bean, ReadMethod method) throws Exception {
+        Group group = groupOf(bean, caller);
         BeanQuery query = new BeanQuery(
                 bean,
                 method,
                 method.invoker().method(),
                 instances.behind(bean, call.getTarget()),
-                call.getParameters());
+                call.getParameters(),
+                method.invoker().isAsync() && !group.isLocal() ? replies.wrapsLater(caller) : replies::wraps);
 
         ReadOptions options = options(method, caller.scope());
-        Group group = groupOf(bean, caller);
         if (!method.invoker().isAsync()) {
             try {
                 return group.read(options, query).open();
@@ -409,8 +418,16 @@ public final class CallRouter {
         private final Method code;
         private final Object target;
         private final @Nullable Object[] arguments;
+        private final BooleanSupplier wraps;
 
-        BeanQuery(ReplicatedBean<?> bean, ReadMethod method, Method code, Object target, @Nullable Object[] arguments) {
+        BeanQuery(
+                ReplicatedBean<?> bean,
+                ReadMethod method,
+                Method code,
+                Object target,
+                @Nullable Object[] arguments,
+                BooleanSupplier wraps) {
+            this.wraps = wraps;
             this.bean = bean;
             this.method = method;
             this.code = code;
@@ -475,7 +492,7 @@ public final class CallRouter {
         @Override
         public Answer decode(byte[] result) {
             try {
-                Object value = ResultCodec.open(method, result, 0, null, replies.wraps());
+                Object value = ResultCodec.open(method, result, 0, null, wraps);
                 return new Answer(() -> value, null);
             } catch (Throwable e) {
                 return new Answer(() -> null, e);

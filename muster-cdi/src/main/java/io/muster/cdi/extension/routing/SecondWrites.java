@@ -2,13 +2,12 @@ package io.muster.cdi.extension.routing;
 
 import io.muster.MusterNode;
 import io.muster.cdi.extension.model.CdiKeys;
-import io.muster.cdi.options.KeyClaim;
 import io.muster.codes.NodeCodes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Refuses or reports a second write under one key, if one of the two is in an inner block. Thread-safe. */
+/** Tells whether a key allows further writes in inner blocks, and reports those without a key. Thread-safe. */
 final class SecondWrites {
     private final Supplier<MusterNode> node;
 
@@ -19,19 +18,21 @@ final class SecondWrites {
         this.node = node;
     }
 
-    /** Reserves the share of a write. */
-    KeyClaim.Share take(KeyClaim claim, String write, boolean inner) {
-        boolean refuses = claim.next(inner) != KeyClaim.Share.WHOLE
-                && node.get().config().get(CdiKeys.SECOND_WRITE).equals("error");
-        KeyClaim.Share share = claim.take(write, inner, refuses);
-        if (share == KeyClaim.Share.NONE && reported.add(write)) {
+    /** Returns whether a second write under one key is refused wherever it is. */
+    boolean areRefused() {
+        return node.get().config().get(CdiKeys.SECOND_WRITE).equals("error");
+    }
+
+    /** Warns, once for each method, that a write runs without a key. */
+    void report(String write) {
+        if (reported.add(write)) {
             System.getLogger("io.muster.cdi")
                     .log(
                             System.Logger.Level.WARNING,
-                            NodeCodes.WRITE_WITHOUT_KEY + " " + write + " runs without the key of its enclosing block,"
-                                    + " which another write has taken. A repeated request applies it again. Give it a"
-                                    + " key of its own, or call it outside that block");
+                            NodeCodes.WRITE_WITHOUT_KEY + " " + write + " runs without the key or command id of its"
+                                    + " enclosing block, which belongs to another write or to other arguments. A"
+                                    + " repeated request applies it again. Give it a key of its own, or call it"
+                                    + " outside that block");
         }
-        return share;
     }
 }

@@ -4,6 +4,7 @@ import io.muster.CommandId;
 import io.muster.CommandResult;
 import io.muster.CommandTimeoutException;
 import io.muster.Group;
+import io.muster.IdempotencyConflictException;
 import io.muster.MusterException;
 import io.muster.Outcome;
 import io.muster.OverloadedException;
@@ -13,9 +14,12 @@ import io.muster.cdi.extension.model.BeanMethod.WriteMethod;
 import io.muster.cdi.extension.model.WriteAnnotations;
 import io.muster.cdi.options.KeyClaim;
 import io.muster.cdi.options.OptionScope;
+import io.muster.cdi.options.OptionScope.Place;
 import jakarta.interceptor.InvocationContext;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +32,8 @@ public final class WriteInvocation {
     private static final String NAME = "io.muster.cdi.attempt";
 
     private final @Nullable KeyClaim claim;
-    private final boolean inner;
+    private final Place place;
+    private final boolean onlyOne;
     private final boolean keyAlone;
     private final String write;
     private final Duration timeout;
@@ -42,42 +47,49 @@ public final class WriteInvocation {
     private volatile boolean ambiguous;
     /** What this write has taken of the key or the command id of the options block, or null. */
     private volatile KeyClaim.@Nullable Share share;
+    /** Whether the inherited key has conflicted, so that all further attempts go without it. */
+    private volatile boolean keyless;
     /** Whether an attempt is in progress. */
     private volatile boolean open;
     /** Whether attempts overlapped, as after an asynchronous timeout. No failure is then definite. */
     private volatile boolean overlapped;
 
-    private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback) {
+    private WriteInvocation(@Nullable OptionScope scope, String write, Duration fallback, boolean onlyOne) {
         this.claim = scope == null ? null : scope.claim();
-        this.inner = scope != null && scope.inner();
+        this.place = scope == null ? Place.OWN : scope.place();
+        this.onlyOne = onlyOne;
         this.keyAlone = scope != null && scope.keyAlone();
         this.write = write;
         this.timeout = scope == null
                 ? fallback
                 : Objects.requireNonNullElse(scope.options().timeout(), fallback);
-        this.id = claim == null ? null : claim.id(claim.next(inner));
+        this.id = claim == null ? null : claim.id(claim.next(write, place, onlyOne));
         // A caller that supplies an id may have used it before.
         this.ambiguous = id != null;
     }
 
     /** Begins an attempt of the logical call that an invocation belongs to. */
-    static WriteInvocation of(InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback) {
+    static WriteInvocation of(
+            InvocationContext call, CallerContext caller, WriteMethod method, Duration fallback, SecondWrites second) {
+        Duration timeout = method.timeout() == null ? fallback : method.timeout();
         if (!caller.intercepted()) {
-            return create(caller.scope(), method, fallback);
+            return create(caller.scope(), method.where(), timeout, second);
         }
-        WriteInvocation attempt = (WriteInvocation)
-                call.getContextData().computeIfAbsent(NAME, name -> create(caller.scope(), method, fallback));
+        WriteInvocation attempt = (WriteInvocation) call.getContextData()
+                .computeIfAbsent(NAME, name -> create(caller.scope(), method.where(), timeout, second));
         attempt.begin();
         return attempt;
     }
 
-    private static WriteInvocation create(@Nullable OptionScope scope, WriteMethod method, Duration fallback) {
-        return new WriteInvocation(scope, method.where(), method.timeout() == null ? fallback : method.timeout());
+    private static WriteInvocation create(
+            @Nullable OptionScope scope, String write, Duration fallback, SecondWrites second) {
+        boolean inherits = scope != null && scope.claim() != null && scope.place() != Place.OWN;
+        return new WriteInvocation(scope, write, fallback, inherits && second.areRefused());
     }
 
     /** Begins the commit of a bulk write, with the options of the calling thread. */
-    static WriteInvocation ofBulk(Duration fallback) {
-        return new WriteInvocation(OptionScope.current(), "Bulk.commit()", fallback);
+    static WriteInvocation ofBulk(Duration fallback, SecondWrites second) {
+        return create(OptionScope.current(), "Bulk.commit()", fallback, second);
     }
 
     private synchronized void begin() {
@@ -97,7 +109,7 @@ public final class WriteInvocation {
             return earlier.failed(failure);
         }
         return WriteAnnotations.isWrite(call.getMethod())
-                ? new WriteInvocation(caller.scope(), "", Duration.ZERO).failed(failure)
+                ? new WriteInvocation(caller.scope(), "", Duration.ZERO, true).failed(failure)
                 : failure;
     }
 
@@ -114,7 +126,10 @@ public final class WriteInvocation {
      */
     WriteOptions options(Group group, boolean forward, SecondWrites secondWrites) {
         if (claim != null && share == null) {
-            share = secondWrites.take(claim, write, inner);
+            share = claim.take(write, place, onlyOne);
+        }
+        if (keyless || share == KeyClaim.Share.NONE) {
+            secondWrites.report(write);
         }
         CommandId known = id;
         if (known == null) {
@@ -125,11 +140,50 @@ public final class WriteInvocation {
         return new WriteOptions(timeout, known, key(), forward);
     }
 
+    /** Sends the write, and sends it again without its key if that is only inherited and has conflicted. */
+    <T> T send(Supplier<T> command) {
+        try {
+            return command.get();
+        } catch (IdempotencyConflictException e) {
+            if (!mayDropKey()) {
+                throw e;
+            }
+            dropKey();
+            return command.get();
+        }
+    }
+
+    /** Like {@link #send}, but does not wait. */
+    <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> command) {
+        CompletableFuture<T> sent = command.get();
+        if (!mayDropKey()) {
+            return sent;
+        }
+        return sent.exceptionallyCompose(failure -> {
+            if (CallRouter.causeOf(failure) instanceof IdempotencyConflictException) {
+                dropKey();
+                return command.get();
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    private boolean mayDropKey() {
+        return claim != null && place == Place.INNER && !onlyOne && !keyAlone;
+    }
+
+    private void dropKey() {
+        keyless = true;
+        id = null;
+    }
+
     /** Returns the idempotency key of the call, or null. */
     @Nullable
     String key() {
         KeyClaim.Share taken = share;
-        return claim == null ? null : claim.key(taken == null ? claim.next(inner) : taken);
+        return claim == null || keyless
+                ? null
+                : claim.key(taken == null ? claim.next(write, place, onlyOne) : taken, write);
     }
 
     /** Returns whether a conflict of the key gives way to the result of the first call. */
@@ -171,7 +225,7 @@ public final class WriteInvocation {
         KeyClaim.Share taken = share;
         if (claim != null && taken != null) {
             share = null;
-            claim.giveBack(taken, inner);
+            claim.giveBack(taken, write);
         }
         if (failure.outcome() == Outcome.UNKNOWN) {
             ambiguous = true;

@@ -24,23 +24,37 @@ import org.jspecify.annotations.Nullable;
 final class WriteReplies {
     private final Supplier<MusterNode> node;
     private final Map<String, BeanStateMachine> machines;
-    private final BooleanSupplier wraps;
+    private final BooleanSupplier beansExpectWrapper;
 
     /**
      * Creates the replies of one node.
      *
-     * @param beansExpectWrapper tells whether a bean names {@link ApplicationFailedException}
+     * @param beansExpectWrapper tells whether a bean expects {@link ApplicationFailedException}
      */
     WriteReplies(
             Supplier<MusterNode> node, Map<String, BeanStateMachine> machines, BooleanSupplier beansExpectWrapper) {
         this.node = node;
         this.machines = machines;
-        this.wraps = () ->
-                FailureWrapping.of(node.get().config(), beansExpectWrapper).getAsBoolean();
+        this.beansExpectWrapper = beansExpectWrapper;
     }
 
-    BooleanSupplier wraps() {
-        return wraps;
+    /** Returns whether exceptions are wrapped, for a caller that asks on its own thread. */
+    boolean wraps() {
+        return wraps(FailureWrapping::isExpectedOnStack);
+    }
+
+    private boolean wraps(BooleanSupplier callerExpects) {
+        return FailureWrapping.of(
+                        node.get().config(), () -> callerExpects.getAsBoolean() || beansExpectWrapper.getAsBoolean())
+                .getAsBoolean();
+    }
+
+    /** Examines the caller's stack now, for an exception that another thread may open. */
+    BooleanSupplier wrapsLater(@Nullable CallerContext caller) {
+        BooleanSupplier onStack =
+                caller != null && caller.intercepted() ? caller::expectsWrapper : FailureWrapping::isExpectedOnStack;
+        boolean expects = FailureWrapping.of(node.get().config(), onStack).getAsBoolean();
+        return () -> wraps(() -> expects);
     }
 
     private WriteLookup lookup(Group group) {
@@ -73,7 +87,7 @@ final class WriteReplies {
     /** Like {@link #first}, but waits. */
     CommandResult awaitFirst(
             Group group, WriteInvocation attempt, ClientSession session, IdempotencyConflictException conflict) {
-        return WriteLookup.await(node.get().host(), find(group, attempt, session), Optional.empty())
+        return WriteLookup.awaitResult(node.get().host(), find(group, attempt, session))
                 .orElseThrow(() -> conflict);
     }
 
@@ -91,7 +105,12 @@ final class WriteReplies {
      * @param thrown the exceptions of the entry, or null if none of its writes has failed
      */
     @Nullable
-    Object open(WriteMethod method, byte[] outcome, long index, RecentFailures.@Nullable OfEntry thrown)
+    Object open(
+            WriteMethod method,
+            byte[] outcome,
+            long index,
+            RecentFailures.@Nullable OfEntry thrown,
+            BooleanSupplier wraps)
             throws Exception {
         try {
             return ResultCodec.open(method, outcome, index, thrown == null ? null : thrown.next(outcome), wraps);
