@@ -423,6 +423,7 @@
     <allow pkg="io.muster" exact-match="true"/>
     <allow class="io.muster.spi.Storage"/>
     <allow class="io.muster.apply.Envelope"/>
+    <allow class="io.muster.codec.msgpack.MarkedText"/>
     <allow pkg="io.muster.service"/>
   </subpackage>
 

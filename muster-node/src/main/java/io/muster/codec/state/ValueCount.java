@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a live value is small, at a cost that does not depend on its size. The answer does not depend on the
- * order of iteration, so it is the same on all replicas. Digests depend on it, so it must also stay the same in all versions.
+ * order of iteration, so it is the same on all replicas. Digests depend on it, so it must also stay the same in
+ * all versions.
  */
 public final class ValueCount extends ValueWalk<Boolean, RuntimeException> {
     /**

@@ -39,7 +39,7 @@ public final class Locales {
         return text.startsWith("[");
     }
 
-    /** Writes the text of a locale. Its parts get a form that older nodes reject, since they would take it for a tag. */
+    /** Writes the text of a locale. Its parts get a form that older nodes reject, as they would take it for a tag. */
     public static void write(Packer out, Locale locale) {
         String text = text(locale);
         if (!hasParts(text)) {
