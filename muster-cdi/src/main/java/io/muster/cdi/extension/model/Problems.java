@@ -39,7 +39,6 @@ public final class Problems {
     /** The warnings that can neither fork nor lose data. */
     private static final Set<String> HARMLESS = Set.of(
             DeploymentWarnings.ASYNCHRONOUS_WRITE,
-            DeploymentWarnings.UNCOMMON_EXCEPTION,
             DeploymentWarnings.THROW_AFTER_CHANGE,
             DeploymentWarnings.LIVENESS_NEEDS_QUORUM,
             DeploymentWarnings.EXCEPTION_NOT_WHOLE,
