@@ -47,7 +47,8 @@ class ClassesTest {
                 Hashes.class,
                 TestAbortedException.class,
                 IncompleteExecutionException.class,
-                ClassPath.class);
+                ClassPath.class,
+                Class.forName(ClassPath.class.getName() + "$1"));
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
             for (Class<?> type : merged) {
                 out.putNextEntry(new ZipEntry(type.getName().replace('.', '/') + ".class"));
