@@ -209,7 +209,7 @@ final class CallTable {
             "java/time/(format/(DecimalStyle\\.ofDefaultLocale|DateTimeFormatter\\.getLocale)"
                     + "|ZoneOffset\\.systemDefault)",
             "java/util/(SimpleTimeZone\\.getDefault|\\w+SummaryStatistics\\.toString)",
-            "java/[\\w/]+\\.(getStackTrace|printStackTrace|getAvailable\\w+|available[A-Z]\\w+)\\(");
+            "java/[\\w/]+\\.(getStackTrace|printStackTrace|aliases|getAvailable\\w+|available[A-Z]\\w+)\\(");
 
     private static final Pattern PASSWORDS =
             Pattern.compile("PBEKeySpec|[BS][Cc]rypt|Argon2|identitystore/.*Hash|PasswordEncoder$");
