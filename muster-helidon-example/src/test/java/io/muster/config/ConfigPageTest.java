@@ -36,7 +36,7 @@ class ConfigPageTest {
             new Subject(
                     "Replication and clocks",
                     List.of("heartbeat-interval", "election-timeout", "election-jitter", "replication", "clock")),
-            new Subject("Writes and reads", List.of("write", "read", "session", "idempotency", "apply")),
+            new Subject("Writes and reads", List.of("write", "read", "session", "idempotency", "apply", "exceptions")),
             new Subject("Beans and deployments", List.of("release", "checks", "divergence", "codec", "groups")),
             new Subject("Storage and snapshots", List.of("data", "log", "disk", "snapshot", "compaction", "history")),
             new Subject("Backup and restore", List.of("backup", "restore")),
