@@ -18,6 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,10 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
 
     /** The codes, besides those of status 500, whose messages repeat an exception of the application. */
     private static final Set<String> QUOTING = Set.of(ApplyHaltedException.CODE, ServiceCodes.WORKFLOW_FAILED);
+
+    /** Matches the name of a voided write and the class of its error, which contain no value of the application. */
+    private static final Pattern VOIDED_WRITE =
+            Pattern.compile("MUSTER-040[45] [^:]*: ([\\w.$]+\\([\\w.$, <>?\\[\\]]*\\)( threw [\\w.$]+)?)");
 
     static ErrorAnswer of(MusterException failure) {
         int status = HttpStatus.of(failure);
@@ -76,7 +82,9 @@ record ErrorAnswer(int status, Map<String, String> headers, String body) {
             return failure.code() + " the idempotency key belongs to another request, which may have been applied";
         }
         if (isHidden(failure)) {
-            return failure.code() + " the request has failed; the server has the details";
+            Matcher voided = VOIDED_WRITE.matcher(String.valueOf(failure.getMessage()));
+            String what = voided.lookingAt() ? "the write was voided: " + voided.group(1) : "the request has failed";
+            return failure.code() + " " + what + "; the server has the details";
         }
         // The text of a node that has halted or cannot store may name its files.
         boolean ofNode = failure instanceof StorageException || failure instanceof NotReadyException;

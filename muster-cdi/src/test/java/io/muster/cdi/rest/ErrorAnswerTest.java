@@ -174,6 +174,16 @@ class ErrorAnswerTest {
     }
 
     @Test
+    void aVoidedWriteIsNamed() {
+        String named = "Names.add(String) threw java.lang.StackOverflowError";
+        String text = "the write was voided and has no effect: " + named + ": 31.01.1980";
+        String body = ErrorAnswer.of(new VoidedWriteException(VoidedWriteException.VOIDED, text, ID))
+                .body();
+        assertTrue(body.contains(named), body);
+        assertFalse(body.contains("1980"), body);
+    }
+
+    @Test
     void aHiddenFailureIsLogged() {
         try (Warnings warnings = new Warnings()) {
             HiddenFailures.log(new ApplicationFailedException("a.B", "no"));
