@@ -38,15 +38,7 @@ final class ImportVerb implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         try (InputLines lines = InputLines.read(cli, file, entry -> true, true)) {
-            if (overwrite) {
-                lines.requireWholeLists();
-            }
-            ImportReport none = new ImportReport();
-            ImportReport planned = new ImportReport();
-            lines.forEach(cli.output.share("checking"), (number, body) -> send(number, body, true, none, planned));
-            if (!lines.isFramed() || lines.lacksEntries()) {
-                checkShortened(lines, planned);
-            }
+            ImportReport planned = plan(lines);
             ImportReport report = planned;
             if (planned.hasDifferingLists() || (!dryRun && planned.written() > 0)) {
                 report = repeat(lines, planned);
@@ -54,6 +46,26 @@ final class ImportVerb implements Callable<Integer> {
             report.print(cli.output, dryRun);
             return report.hasDifferingFields() ? MusterCli.FAILED : 0;
         }
+    }
+
+    /** Applies the checks of {@code import --overwrite} to the lists of a file, and writes nothing. */
+    static void checkOverwrite(CommonOptions cli, InputLines lines) throws IOException, InterruptedException {
+        ImportVerb verb = new ImportVerb(cli);
+        verb.overwrite = true;
+        var unused = verb.plan(lines);
+    }
+
+    private ImportReport plan(InputLines lines) throws IOException, InterruptedException {
+        if (overwrite) {
+            lines.requireWholeLists();
+        }
+        ImportReport none = new ImportReport();
+        ImportReport planned = new ImportReport();
+        lines.forEach(cli.output.share("checking"), (number, body) -> send(number, body, true, none, planned));
+        if (!lines.isFramed() || lines.lacksEntries()) {
+            checkShortened(lines, planned);
+        }
+        return planned;
     }
 
     /** Refuses or names the lists that would become shorter, because their last lines may have been deleted. */

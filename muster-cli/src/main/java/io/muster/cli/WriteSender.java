@@ -36,7 +36,9 @@ final class WriteSender {
     Written sendAll(CommonOptions cli, Operation.Call call, Path file, Predicate<Map<?, ?>> wanted, boolean overwrites)
             throws IOException, InterruptedException {
         try (InputLines lines = InputLines.read(cli, file, wanted, !is(call, Operation.BEANS_CALL))) {
-            if (overwrites) {
+            if (overwrites && lines.hasElements() && lines.lacksEntries()) {
+                ImportVerb.checkOverwrite(cli, lines);
+            } else if (overwrites) {
                 lines.requireWholeLists();
             }
             if (lines.count() == 0) {

@@ -242,6 +242,10 @@ class ImportVerbTest {
         String said = cluster.muster(MusterCli.USAGE, "import", "--overwrite", file(head + firstTwo + end))
                 .err();
         assertTrue(said.contains("only some elements of collection list"), said);
+        String file = file(head + firstTwo + end);
+        said = cluster.muster(MusterCli.USAGE, "collections", "put", "list", "--overwrite", "--from", file)
+                .err();
+        assertTrue(said.contains("only some elements of collection list"), said);
         assertEquals(List.of("z", "b", "c"), List.copyOf(list));
 
         said = cluster.muster(0, "import", "--overwrite", file(firstTwo)).err();
