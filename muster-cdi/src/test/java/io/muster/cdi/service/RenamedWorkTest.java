@@ -255,12 +255,11 @@ class RenamedWorkTest {
         assertEquals(1, refused(4, TASKS + renamed(JOB)).size());
         start(4, TASKS + JOB);
 
-        // The others have equal names, because the new node may reach only one of them in time.
-        nodes.remove(3).close();
+        nodes.remove(2).close();
         // A node without data waits only briefly for a leader, and the stop may have caused an election.
         awaitTasks();
-        Files.move(directory.resolve("n3"), directory.resolve("lost"));
-        List<String> messages = refused(3, renamed(TASKS) + JOB);
-        start(3, withRemedies(renamed(TASKS), messages) + JOB);
+        Files.move(directory.resolve("n2"), directory.resolve("lost"));
+        List<String> messages = refused(2, renamed(TASKS) + JOB);
+        start(2, withRemedies(renamed(TASKS), messages) + JOB);
     }
 }

@@ -7,6 +7,7 @@ import io.muster.MusterConfig;
 import io.muster.MusterException;
 import io.muster.MusterNode;
 import io.muster.Preset;
+import io.muster.RequestException;
 import io.muster.codec.TypeCodec;
 import io.muster.codec.msgpack.MalformedValueException;
 import io.muster.codes.ServiceCodes;
@@ -138,11 +139,11 @@ public final class RenameCheck {
             return BuildNames.union(List.of());
         }
         boolean led = awaitLeader(node);
-        List<BuildNames> members = ask(node);
+        List<BuildNames> members = ask(node, led && !config.client());
         if (members.isEmpty() && !config.client() && (led || hasData)) {
             List<Rename> renames = renamedTasks(tasks, led ? Consistency.LINEARIZABLE : Consistency.LOCAL);
             // A member that has started since the first request may have stored these tasks.
-            members = renames.isEmpty() ? members : ask(node);
+            members = renames.isEmpty() ? members : ask(node, false);
             if (members.isEmpty()) {
                 judge(renames, false);
             }
@@ -176,19 +177,37 @@ public final class RenameCheck {
         }
     }
 
-    /** Returns the records of the members that have passed this check. */
-    private static List<BuildNames> ask(MusterNode node) {
-        List<CompletableFuture<BuildNames>> answers = Builds.others(node).stream()
-                .map(member -> node.requests()
-                        .send(member, TOPIC, new byte[0], SEARCH)
-                        .thenApply(body -> Objects.requireNonNull(CODEC.decode(body))))
-                .toList();
-        Waits.doneUninterruptibly(
-                node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), SEARCH);
-        return answers.stream()
-                .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
-                .map(CompletableFuture::join)
-                .toList();
+    /**
+     * Returns the records of the members that have passed this check.
+     *
+     * @param joins whether this node has found a running cluster, and may still be connecting to some members
+     */
+    private static List<BuildNames> ask(MusterNode node, boolean joins) {
+        long deadline = Waits.deadline(node.host(), SEARCH);
+        while (true) {
+            List<CompletableFuture<BuildNames>> answers = Builds.others(node).stream()
+                    .map(member -> node.requests()
+                            .send(member, TOPIC, new byte[0], SEARCH)
+                            .thenApply(body -> Objects.requireNonNull(CODEC.decode(body))))
+                    .toList();
+            Waits.doneUninterruptibly(
+                    node.host(), CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), SEARCH);
+            if (!joins
+                    || answers.stream().noneMatch(RenameCheck::wasUnreachable)
+                    || !Waits.left(node.host(), deadline).isPositive()) {
+                return answers.stream()
+                        .filter(answer -> answer.isDone() && !answer.isCompletedExceptionally())
+                        .map(CompletableFuture::join)
+                        .toList();
+            }
+            Waits.doneUninterruptibly(node.host(), new CompletableFuture<>(), POLL);
+        }
+    }
+
+    private static boolean wasUnreachable(CompletableFuture<?> answer) {
+        return answer.isCompletedExceptionally()
+                && answer.exceptionNow() instanceof RequestException failure
+                && failure.reason() == RequestException.Reason.UNREACHABLE;
     }
 
     private void judge(List<Rename> renames, boolean sameApplication) {
