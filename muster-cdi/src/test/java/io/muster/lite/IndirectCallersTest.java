@@ -128,7 +128,7 @@ class IndirectCallersTest {
         String all = methods.toString();
         var start = new FutureTask<>(() -> deploy(directory, 70, all, all, all));
         // The stack of the test's own thread may be large enough to hide the fault.
-        Thread.ofPlatform().stackSize(768 << 10).start(start);
+        Thread.ofPlatform().stackSize(384 << 10).start(start);
         assertEquals(List.of(), start.get());
     }
 
