@@ -60,6 +60,7 @@ class PlacedNodeRepairTest {
                 .dataDirectory(directory)
                 .handler(MusterNode.DEFAULT_GROUP, CommandHandler.NONE)
                 .property("muster.shards", "1")
+                .property("muster.write.timeout", "30s")
                 .property("muster.placement.enabled", Boolean.toString(placement));
     }
 

@@ -327,6 +327,8 @@ class PlacementTest {
                     .port(0)
                     .dataDirectory(directory)
                     .property("muster.shards", "4")
+                    // This node runs in real time, and its first call waits until the shard has started.
+                    .property("muster.write.timeout", "30s")
                     .property("muster.placement.enabled", "true");
             try (Services restored = Services.start(alone, Service.ENTITIES)) {
                 Entities<PlacedCluster.Ledger> ledgers = PlacedCluster.register(restored);
