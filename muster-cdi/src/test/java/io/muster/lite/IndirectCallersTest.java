@@ -126,9 +126,12 @@ class IndirectCallersTest {
         }
         methods.append("private int step20(String name) { return next.add(name); }");
         String all = methods.toString();
-        var start = new FutureTask<>(() -> deploy(directory, 70, all, all, all));
+        // In a ring, the chain is long whichever bean the check takes first.
+        String calls = all.replace("next.add(name)", "top.add(name) + next.add(name)");
+        String first = "@Inject " + layer(70) + " top; " + calls;
+        var start = new FutureTask<>(() -> deploy(directory, 70, first, all, all));
         // The stack of the test's own thread may be large enough to hide the fault.
-        Thread.ofPlatform().stackSize(384 << 10).start(start);
+        Thread.ofPlatform().stackSize(512 << 10).start(start);
         assertEquals(List.of(), start.get());
     }
 
