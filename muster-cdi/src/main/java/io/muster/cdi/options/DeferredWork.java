@@ -115,8 +115,9 @@ public final class DeferredWork {
         if (outcome.isDone()) {
             return;
         }
-        claim.watch(outcome, outcome);
         Runnable subscribe = () -> {
+            // Only a task that carries the claim may watch it. A read that ends now would otherwise fail the outcome.
+            claim.watch(outcome, outcome);
             CompletableFuture<?> running = subscription.get();
             // This subscription is Muster's own. Its end keeps the remaining steps from writing without the key.
             outcome.whenComplete((value, failure) -> running.cancel(false));
