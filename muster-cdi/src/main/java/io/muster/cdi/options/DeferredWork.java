@@ -28,6 +28,7 @@ public final class DeferredWork {
      * @param outer the scope of the enclosing block, or null
      * @throws IllegalStateException if a write of the returned work would not get the key
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // it is the result of the block
     public static @Nullable Object covered(OptionScope scope, @Nullable OptionScope outer, @Nullable Object result) {
         KeyClaim claim = scope.claim();
         if (claim == null
@@ -53,7 +54,11 @@ public final class DeferredWork {
             CompletableFuture<@Nullable Object> copy = future.newIncompleteFuture();
             if (claim.watch(future, copy)) {
                 relay(future, copy);
-                return copy.getClass() == future.getClass() && result instanceof Future ? copy : result;
+                if (copy.getClass() == future.getClass() && result instanceof Future) {
+                    return copy;
+                }
+                claim.endWith(future);
+                return result;
             }
         }
         if (claim.isLost() && !isDone(work)) {
@@ -130,10 +135,16 @@ public final class DeferredWork {
     @SuppressWarnings("FutureReturnValueIgnored") // the copy has the outcome
     private static void relay(CompletableFuture<?> source, CompletableFuture<@Nullable Object> copy) {
         source.whenComplete((value, failure) -> {
-            if (failure == null) {
-                copy.complete(value);
-            } else {
-                copy.completeExceptionally(failure);
+            // The dependents of the copy run on this thread, but are not a part of the block.
+            OptionScope scope = OptionScope.swap(null);
+            try {
+                if (failure == null) {
+                    copy.complete(value);
+                } else {
+                    copy.completeExceptionally(failure);
+                }
+            } finally {
+                OptionScope.swap(scope);
             }
         });
         copy.whenComplete((value, failure) -> {

@@ -28,10 +28,11 @@ public final class KeyClaim {
     private boolean held;
     private boolean written;
     private int carriers;
+    private @Nullable Future<?> work;
     private @Nullable CompletableFuture<?> outcome;
 
     private volatile boolean reached;
-    private volatile @Nullable Future<?> work;
+    private volatile @Nullable Future<?> end;
 
     /** What a write gets from a claim. */
     public enum Share {
@@ -124,9 +125,23 @@ public final class KeyClaim {
         return reached;
     }
 
+    /**
+     * Ends this claim when its own steps complete work that the caller gets without a copy. The claim outlives a
+     * timeout or a cancellation, because they do not stop the earlier steps.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller gets the outcome
+    void endWith(CompletableFuture<?> returned) {
+        end = returned;
+        returned.whenComplete((value, failure) -> {
+            if (!OptionScope.carries(this)) {
+                end = null;
+            }
+        });
+    }
+
     boolean hasEnded() {
-        Future<?> watched = work;
-        return watched != null && watched.isDone();
+        Future<?> returned = end;
+        return returned != null && returned.isDone();
     }
 
     /** Returns a claim for another run of the deferred work, which then repeats its write under the same key. */
@@ -144,17 +159,19 @@ public final class KeyClaim {
 
     /** Ends such a task. Fails the outcome of the watched work if that goes on where the claim cannot follow. */
     void leave() {
+        Future<?> watched;
         CompletableFuture<?> lost;
         List<Runnable> ready;
         synchronized (this) {
             if (--carriers > 0) {
                 return;
             }
+            watched = work;
             lost = isLost() ? outcome : null;
             ready = List.copyOf(waiting);
             waiting.clear();
         }
-        if (lost != null && !hasEnded()) {
+        if (lost != null && watched != null && !watched.isDone()) {
             lost.completeExceptionally(dropped());
         }
         ready.forEach(Runnable::run);
@@ -177,7 +194,7 @@ public final class KeyClaim {
     }
 
     /**
-     * Sets the work at whose end the claim ends, and the future that {@link #leave} fails in its place.
+     * Sets the work that the block has returned, and the future that {@link #leave} fails in its place.
      *
      * @return whether a task carries the claim
      */

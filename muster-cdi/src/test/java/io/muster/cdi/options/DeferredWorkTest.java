@@ -1,17 +1,21 @@
 package io.muster.cdi.options;
 
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.testing.scale.Timeouts;
 import io.smallrye.mutiny.Uni;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Races the end of a block's read against the subscription to the {@code Uni} that the block has returned. */
+/** The steps after a block's read get its key, whenever the read ends. The steps after the block never get it. */
 @Tag("slow")
 class DeferredWorkTest {
     private static final OptionScope.Options KEYED = new OptionScope.Options("k", null, null, null, null, false);
@@ -49,8 +53,75 @@ class DeferredWorkTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStageThatEndsBeforeItsReadLeavesTheKeyToTheNextStep(boolean cancelled) {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
+        CompletableFuture<String> work = write.thenApply(String::valueOf);
+        CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, work);
+
+        assertTrue(cancelled ? covered.cancel(false) : work.completeExceptionally(new TimeoutException()));
+        task.run();
+
+        assertSame(scope.claim(), write.getNow(null));
+    }
+
+    @Test
+    void aFutureOfItsOwnClassThatTimesOutLeavesTheKeyToTheNextStep() {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        CompletableFuture<KeyClaim> write = read.thenApply(n -> takeKey());
+        CompletableFuture<String> work = new CompletableFuture<>() {};
+        assertSame(work, DeferredWork.covered(scope, null, work));
+
+        work.completeExceptionally(new TimeoutException());
+        task.run();
+
+        assertSame(scope.claim(), write.getNow(null));
+    }
+
+    @Test
+    void aStepOfAUniKeepsTheKeyIfTheSubscriberCancels() {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        AtomicReference<CompletableFuture<?>> subscription = new AtomicReference<>();
+        AtomicReference<KeyClaim> taken = new AtomicReference<>();
+        Uni<Integer> work = Uni.createFrom().completionStage(read).invoke(() -> {
+            subscription.get().cancel(false);
+            taken.set(takeKey());
+        });
+        subscription.set(((Uni<?>) DeferredWork.covered(scope, null, work)).subscribeAsCompletionStage());
+
+        task.run();
+
+        assertSame(scope.claim(), taken.get());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStepAfterTheBlockGetsNoKey(boolean ownClass) {
+        OptionScope scope = OptionScope.of(KEYED);
+        CompletableFuture<Integer> read = ownClass ? new CompletableFuture<>() {} : new CompletableFuture<>();
+        Runnable task = scope.carry(() -> read.complete(0));
+        CompletableFuture<?> covered = (CompletableFuture<?>) DeferredWork.covered(scope, null, read);
+        CompletableFuture<Boolean> keyless = covered.thenApply(n -> takeKey() == null);
+
+        task.run();
+
+        assertTrue(keyless.getNow(false));
+    }
+
+    /** Returns the claim whose key a write on this thread gets, or null. */
     private static KeyClaim takeKey() {
         OptionScope scope = OptionScope.current();
+        if (scope == null) {
+            return null;
+        }
         scope.claim().take("write", scope.place(), true);
         return scope.claim();
     }
